@@ -49,15 +49,18 @@ class Uv(Toolchain):
         has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > (project is not None)
         members = tuple(source for source in sources if source != ".") if has_members else ()
         pytest_options = _find_install_options(files, project, "pytest")
+        is_current = project is None or _is_lock_current(files, project)
         sync = (
             *("uv", "sync"),
-            *(["--locked"] if project is None or _is_lock_current(files, project) else []),
+            *(["--locked"] if is_current else []),
             *(["--all-packages"] if has_members else []),
             *(pytest_options or ()),
         )
         installed = {package.name for package in packages} - ({"pytest"} if pytest_options is None else set())
-        test_run = _build_run(("--with", name) for name in list_test_packages(files) if name not in installed)
-        lint_run = _build_run(_find_run_options(files, project, linter) for linter in list_linters(files))
+        # The runner undoes what the set-up writes. What these commands write when an agent runs them is published.
+        run = ("uv", "run") if is_current else ("uv", "run", "--frozen")
+        test_run = run + _join_options(("--with", name) for name in list_test_packages(files) if name not in installed)
+        lint_run = run + _join_options(_find_run_options(files, project, linter) for linter in list_linters(files))
         checks = list_python_checks(
             files,
             test_python=(*test_run, "python"),
@@ -181,8 +184,8 @@ def _split_range(text: str) -> frozenset[str]:
     return frozenset(text.replace(" ", "").split(","))
 
 
-def _build_run(options: Iterable[Command]) -> Command:
-    return ("uv", "run", *(word for option in dict.fromkeys(options) for word in option))
+def _join_options(options: Iterable[Command]) -> Command:
+    return tuple(word for option in dict.fromkeys(options) for word in option)
 
 
 def _find_run_options(files: ProjectFiles, project: LockedPackage | None, tool: str) -> Command:
