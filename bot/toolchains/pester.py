@@ -8,11 +8,11 @@ from bot.toolchains.project_folders import list_project_folders
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.toolchain import BasicToolchain, ProjectFiles
 
-_INSTALL = (
-    "if (-not @(Get-Module -ListAvailable Pester).Where({ $_.Version.Major -ge 5 })) "
-    "{ Install-Module Pester -MinimumVersion 5.0 -Scope CurrentUser -Force -SkipPublisherCheck }"
-)
+_LACKS_PESTER = "-not @(Get-Module -ListAvailable Pester).Where({ $_.Version.Major -ge 5 })"
 """Windows comes with Pester 3, which cannot run today's tests."""
+_INSTALL = "Install-Module Pester -MinimumVersion 5.0 -Scope CurrentUser -Force -SkipPublisherCheck"
+_INSTALL_PROVIDER = "Install-PackageProvider NuGet -Scope CurrentUser -Force"
+"""Without this provider, Windows PowerShell asks a question in spite of ``-Force``, and fails."""
 _TEST = "Invoke-Pester -Configuration @{ Run = @{ Exit = $true }; Output = @{ Verbosity = 'Detailed' } }"
 """Unlike the option ``-CI``, this writes no report into the working tree."""
 
@@ -30,8 +30,9 @@ class Pester(BasicToolchain):
         if program is None:
             return None
         start = (program, "-NoProfile", "-NonInteractive", "-ExecutionPolicy", "Bypass", "-Command")
+        install = f"{_INSTALL_PROVIDER}; {_INSTALL}" if program == "powershell" else _INSTALL
         return Proposal(
-            setup=((*start, _INSTALL),),
+            setup=((*start, f"if ({_LACKS_PESTER}) {{ {install} }}"),),
             checks=(Check(CheckKind.TESTS, (*start, _TEST), is_default=True),),
             # Pester looks for tests in all subfolders.
             members=tuple(list_project_folders(files, bool)),

@@ -56,7 +56,7 @@ class _Branches:
         self._files = [
             CommitFiles(
                 frozenset(files.paths),
-                {path: text.encode("utf-8", "replace") for path, text in files.texts.items()},
+                {path: text.encode("utf-8", "surrogateescape") for path, text in files.texts.items()},
             )
             for files in branches
         ]

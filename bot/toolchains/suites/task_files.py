@@ -28,7 +28,8 @@ def list_tasks(texts: Mapping[str, str]) -> dict[str, list[str]]:
     """Return the names of the tasks that need no argument, by their program. ``texts`` has one folder's files."""
 
     def read_first(names: Sequence[str]) -> str:
-        return next((texts[name] for name in names if name in texts), "").replace("\r\n", "\n")
+        text = next((texts[name] for name in names if name in texts), "")
+        return text.removeprefix("\ufeff").replace("\r\n", "\n")
 
     targets = [head.split() for head, _, _ in _RULE.findall(read_first(MAKEFILE_NAMES)) if "=" not in head]
     recipes = [head.split() for head, _, _ in _RULE.findall(read_first(_JUSTFILE_NAMES))]

@@ -2,8 +2,10 @@
 
 import pytest
 
+from bot.toolchains.encoding import decode_manifest
 from tests.toolchains.proposals.harness import list_setup, list_tests, write_package
 
+IN_UTF16 = "git push\r\n".encode("utf-16")
 HARMFUL = [
     *("vite build && gh-pages -d dist", "cross-env A=1 npx --yes vercel@9 --prod", "yarn gh-pages", "npm publish"),
     *("tsc && git push", "next build && wrangler pages deploy out", "prisma migrate deploy && next build"),
@@ -49,6 +51,7 @@ def test_script_is_proposed_only_if_it_is_harmless(script):
         {"package.json": write_package({"build": "node make.js"}), "make.js": "execSync('npm publish')"},
         {"Makefile": "build:\n\t$(MAKE) -C site ship\n", "site/Makefile": "ship:\n\tscp a host:\n"},
         {"Makefile": "include more.mk\ntest: ship\n\t./run\n", "more.mk": "TOOL = aws\nship:\n\t$(TOOL) s3 sync\n"},
+        {"package.json": write_package({"build": "pwsh a.ps1"}), "a.ps1": decode_manifest("a.ps1", IN_UTF16)},
         {"Makefile": "all: deploy\ndeploy:\n\t./tool\n"},
         {"Makefile": "test: send-prod\n\t./run\nsend-%:\n\tscp a host:\n"},
         {"Makefile": "define SEND\nscp a host:\nendef\nbuild:\n\tcc a.c\n\t$(call SEND,prod)\n"},

@@ -98,6 +98,7 @@ def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
     ("texts", "expected"),
     [
         ({"Makefile": "lint:\r\n\t./style\r\ntest:\r\n\t./run\r\nclean:\r\n\trm a\r\n"}, "make test; make lint"),
+        ({"Makefile": "\ufefftest:\n\t./run\n"}, "make test"),
         ({"justfile": "test *words:\n    ./run\nlint file:\n    ./style\n"}, "just test"),
         ({"Taskfile.yml": "tasks: {build: [cc a.c], lint: {internal: true, cmds: [./style]}}"}, "task build"),
         (
@@ -144,6 +145,13 @@ def test_pester_runs_once_for_all_folders():
     (test,) = propose(texts, programs="powershell").test
 
     assert (test.words[0], test.words[-1].split()[0], test.folder) == ("powershell", "Invoke-Pester", "")
+
+
+@pytest.mark.parametrize(("program", "needs_provider"), [("powershell", True), ("pwsh", False)])
+def test_windows_powershell_gets_the_provider_for_which_it_would_ask_a_person(program, needs_provider):
+    (setup,) = list_setup({"A.Tests.ps1": ""}, programs=program)
+
+    assert ("Install-PackageProvider NuGet" in setup) == needs_provider
 
 
 def write_npm_lock(root, **packages):
@@ -205,6 +213,14 @@ VENV = "uv venv --allow-existing"
 )
 def test_python_setup_copes_with_outdated_locks_undeclared_tools_and_broken_packaging(texts, expected):
     assert "; ".join(list_setup(texts | {"tests/test_a.py": PYTHON_TEST})) == expected
+
+
+def test_command_that_an_agent_runs_too_does_not_renew_an_outdated_lock_file():
+    texts = {"pyproject.toml": f'{PROJECT}dependencies = ["six"]\n[tool.mypy]', "uv.lock": UV_LOCK}
+
+    tests = list_tests(texts | {"test_a.py": PYTHON_TEST})
+
+    assert [test.split()[:3] for test in tests] == [["uv", "run", "--frozen"]] * 2
 
 
 def test_only_what_the_accepted_commands_do_not_run_is_offered():
