@@ -1,12 +1,14 @@
 """Defines a set-up or test command of a repository, together with the folder in which it runs."""
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
 Command = tuple[str, ...]
 """A program and its arguments."""
-SHELL_OPERATORS = ("&&", "||", "|", "&", ">", ">>", "<", "2>", "2>&1")
-"""The words which show that a command was written for a shell. ecos uses none."""
+_SHELL_PROGRAM = re.compile(r"cd|source|export|set|\.|\w+=.*|[^/\\]* .*|[-$].*|")
+"""Matches a first word that only a shell understands, such as a whole command line."""
+_SHELL_OPERATOR = re.compile(r"[|&<]|\d?>\S*|\S*(?:&&|\|\|)\S*|\S+;")
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,6 +20,19 @@ class ProjectCommand:
     """The folder in which it runs, from the repository's root and with forward slashes. The root's is empty."""
     variables: tuple[tuple[str, str], ...] = ()
     """The names and values of the environment variables that only this command gets."""
+
+
+def needs_shell(words: Command) -> bool:
+    """Return whether ``words`` were written for a shell, and are not one program with its arguments."""
+    return not words or bool(_SHELL_PROGRAM.fullmatch(words[0])) or any(map(_SHELL_OPERATOR.fullmatch, words))
+
+
+def normalize_folder(path: str) -> str | None:
+    """Return a folder of a repository as git writes it, or ``None`` if ``path`` leads out of the repository."""
+    names = re.split(r"[/\\]", path)
+    if re.match(r"~?[/\\]|~$|[A-Za-z]:", path) or ".." in names:
+        return None
+    return "/".join(name for name in names if name not in ("", "."))
 
 
 def place_in_root(*commands: Command) -> tuple[ProjectCommand, ...]:

@@ -25,7 +25,7 @@ from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder
-from bot.toolchains.project_command import Command, ProjectCommand
+from bot.toolchains.project_command import Command, ProjectCommand, normalize_folder
 
 PLACEHOLDER_NAMES = (
     *("prompt_file", "workspace", "clone", "files"),
@@ -459,10 +459,9 @@ def _parse_project_command(entry: Entry) -> ProjectCommand:
 
 def _parse_folder(entry: Entry) -> str:
     """Parse a folder of the repository, and return it as git writes it. The root is empty."""
-    path = entry.parse_name().replace("\\", "/")
-    if re.match("~?/|[A-Za-z]:", path) or ".." in path.split("/"):
+    if (folder := normalize_folder(entry.parse_name())) is None:
         raise entry.build_mistake("write a folder from the repository's root, such as frontend or packages/web")
-    return "/".join(name for name in path.split("/") if name not in ("", "."))
+    return folder
 
 
 def parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:

@@ -1,6 +1,5 @@
 """Reads and validates the commands that an agent has found. Pure."""
 
-import posixpath
 import re
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -14,13 +13,11 @@ from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.plain import to_plain_line
 from bot.text.secrets import SecretScanner
-from bot.toolchains.project_command import SHELL_OPERATORS, ProjectCommand
+from bot.toolchains.project_command import ProjectCommand, needs_shell, normalize_folder
 
 MAX_COMMANDS = 20
 """The most set-up commands, and the most test commands."""
 MAX_NOTE_CHARS = 600
-_SHELL_PROGRAM_PATTERN = re.compile(r"cd|source|export|set|\.|\w+=.*|[^/\\]* .*|-.*|")
-"""Matches a first word that only a shell understands, such as a whole command line."""
 _MACHINE_VARIABLE_PATTERN = re.compile(
     r"(?:LD|DYLD|GIT|GH|SSH|DOCKER|CONTAINERS?|PODMAN|XDG)_\w+|BASH_ENV|ENV|GCONV_PATH|NoDefaultCurrentDirectory\w+",
     re.IGNORECASE,
@@ -80,8 +77,8 @@ def read_found_commands(text: str, rules: AnswerRules) -> FoundCommands:
 def _read_list(commands: list[_WrittenCommand], key: str, rules: AnswerRules) -> tuple[ProjectCommand, ...]:
     read_commands = []
     for position, written in enumerate(commands):
-        folder = posixpath.normpath(written.folder.replace("\\", "/"))
-        folder = "" if folder == "." else folder
+        if (folder := normalize_folder(written.folder)) is None:
+            raise InvalidCommands(f"$.{key}[{position}] has a folder that git does not track in this repository")
         command = ProjectCommand(tuple(written.run), folder, tuple(({"CI": "true"} | written.environment).items()))
         if flaw := _find_flaw(command, rules):
             raise InvalidCommands(f"$.{key}[{position}] {flaw}")
@@ -101,7 +98,7 @@ def _find_flaw(command: ProjectCommand, rules: AnswerRules) -> str | None:
             return f"has {placeholder[0]}, which ecos would take for a placeholder"
         if rules.checkout.replace("\\", "/") in text.replace("\\", "/"):
             return "has the path of this checkout: write paths from the command's folder"
-    if _SHELL_PROGRAM_PATTERN.fullmatch(command.words[0]) or any(word in SHELL_OPERATORS for word in command.words):
+    if needs_shell(command.words):
         return "needs a shell: give one program, with one string for each argument"
     if command.folder and command.folder not in rules.folders:
         return "has a folder that git does not track in this repository"

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
 from bot.cli.agents.repository_commands.lines import format_whole_command, parse_command_lines
 from bot.cli.agents.repository_commands.saving import save_typed_commands
 from bot.errors import UserMistake
@@ -17,6 +18,7 @@ SECRETS = SecretScanner(["the-key-of-the-gateway"])
     "command",
     [
         ProjectCommand(("pytest", "-k", "not slow", "")),
+        ProjectCommand(("pip", "install", "six>=1", "a; python_version<'4'")),
         ProjectCommand(("sh", "-c", "make && echo 'it''s \"done\"'"), "my web", (("CI", "true"), ("NAME", "a b"))),
     ],
 )
@@ -36,11 +38,25 @@ def test_line_hides_a_secret_and_keeps_it_while_it_is_unchanged():
 
 @pytest.mark.parametrize(
     "line",
-    ["npm ci && npm test", "cd web", "cd web &&", "CI=true", "cd ../x && make", "cd /x && make", "a 'b", "a\x1b"],
+    [
+        *("npm ci && npm test", "cd web", "cd web &&", "CI=true", "cd ../x && make", "cd /x && make", "a 'b", "a\x1b"),
+        *("npm ci; npm test", "npm ci&&npm test", "make 2>/dev/null", "$env:CI=1", "source .venv/bin/activate"),
+    ],
 )
 def test_line_that_is_not_one_command_in_the_repository_is_refused(line):
     with pytest.raises(UserMistake):
         parse_command_lines([line], (), SECRETS)
+
+
+@pytest.mark.parametrize(("test", "ask_agent"), [(["make"], False), ([], True)])
+def test_agent_in_a_run_neither_saves_commands_nor_starts_a_search(tmp_path, test, ask_agent):
+    environment = dict.fromkeys(("HOME", "APPDATA", "LOCALAPPDATA", "XDG_CONFIG_HOME"), str(tmp_path))
+    request = ChangeRequest(["acme/api"], None, [], test, ask_agent=ask_agent, accept=False)
+
+    with pytest.raises(UserMistake, match="Only a person"):
+        change_commands(environment | {"ECOS_IN_RUN": "1"}, request)
+
+    assert not (tmp_path / "ecos/tests.yml").exists()
 
 
 def test_backslash_is_an_ordinary_character_on_windows():

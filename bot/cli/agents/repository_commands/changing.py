@@ -20,6 +20,7 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
+from bot.config.installation import is_in_agent_run
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.preflight.report import BaseTest
 from bot.runner.agents.launch import gather_secrets
@@ -49,6 +50,8 @@ class ChangeRequest:
 
 def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> int:
     """Carry out ``--ask-agent``, or ``--setup`` and ``--test``, and return the exit code."""
+    if is_in_agent_run(environment):
+        raise UserMistake("Only a person may change the test commands, and this command runs inside an agent's run.")
     if request.ask_agent and request.accept:
         raise click.UsageError("--accept never accepts a model's commands: leave it out, and read them first")
     if request.ask_agent == bool(request.setup or request.test):

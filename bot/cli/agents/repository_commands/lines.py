@@ -9,7 +9,7 @@ from bot.features.preflight.texts import CommandsRefused
 from bot.runner.agents.profiles import RepositorySteps
 from bot.system.terminal import shell_join, shell_quote, shell_split
 from bot.text.secrets import MASK, SecretScanner
-from bot.toolchains.project_command import SHELL_OPERATORS, ProjectCommand
+from bot.toolchains.project_command import ProjectCommand, needs_shell, normalize_folder
 
 _ASSIGNMENT_PATTERN = re.compile(r"([A-Za-z_]\w*)=(.*)", re.ASCII)
 
@@ -59,13 +59,12 @@ def _parse_line(line: str) -> ProjectCommand:
     while words and (assignment := _ASSIGNMENT_PATTERN.fullmatch(words[0])):
         variables[assignment[1]] = assignment[2]
         words = words[1:]
-    if not words or words[0] in ("", "cd") or any(word in SHELL_OPERATORS for word in words):
+    if needs_shell(tuple(words)):
         raise CommandsRefused("needs-shell", shown)
     return ProjectCommand(tuple(words), folder, tuple(variables.items()))
 
 
 def _parse_folder(path: str) -> str:
-    names = re.split(r"[/\\]", path)
-    if re.match(r"[~/\\]|[A-Za-z]:", path) or ".." in names:
+    if (folder := normalize_folder(path)) is None:
         raise CommandsRefused("outside", quote_for_error(path))
-    return "/".join(name for name in names if name not in ("", "."))
+    return folder
