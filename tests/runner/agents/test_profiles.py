@@ -7,11 +7,18 @@ from typing import get_args
 
 import pytest
 
+from bot.config.document import parse_document
 from bot.errors import Misconfigured
 from bot.features.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    list_user_profile_names,
+    load_profile,
+    load_profiles,
+    parse_repositories,
+)
 from bot.toolchains.project_command import place_in_root
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
@@ -137,7 +144,8 @@ def test_limit_names_and_maximum_slots_of_profiles_match_those_of_the_bot() -> N
 
 def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_placeholder(tmp_path: Path) -> None:
     for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
-        assert read(tmp_path, example)
+        is_for_tests_file = example.startswith("acme/")
+        assert parse_repositories(parse_document(example, "")) if is_for_tests_file else read(tmp_path, example)
     placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDER_NAMES)
     names = (*load_profiles(None, {}), *profiles._PARSERS_BY_KEY, *placeholders)
 
