@@ -6,7 +6,16 @@ from collections import deque
 from collections.abc import Iterator, Sequence
 
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
+from bot.toolchains.suites.calls import (
+    VERBS_BY_WRAPPER,
+    WRAPPERS,
+    Call,
+    StartedFile,
+    Step,
+    UsedFiles,
+    name_program,
+    split_calls,
+)
 from bot.toolchains.suites.change import CommitFiles, FileRole
 from bot.toolchains.suites.conventions import CallFollower
 from bot.toolchains.suites.task_files import expand_variables, follow_just, follow_make, follow_pre_commit, follow_task
@@ -16,10 +25,6 @@ MAX_STEPS = 20_000
 """The number of steps after which a trace ends, since scripts may call each other in ever new folders."""
 
 _ASSIGNMENT = re.compile(r"\w+=")
-_WRAPPER = re.compile(
-    r"uvx?|poetry|pipenv|pdm|hatch|pixi|conda|npx|bunx|corepack|bundle|cross-env|dotenv|c8?|nyc"
-    r"|env|exec|time|timeout|nice|xvfb-run|call|if|then|else|elif|do|[!{]"
-)
 _WINDOWS_SUFFIXES = (".cmd", ".bat", ".exe", ".com", ".ps1")
 _TOOL_PATH = re.compile(
     r"(?<![a-z])(?:(?:run)?(?:test|check)s?|specs?|verify|smoke|suite|ci|lint|build|scripts?|tools?"
@@ -62,7 +67,7 @@ def follow_call(call: Call, files: CommitFiles) -> Iterator[Step]:
     for suffix in ("", *_WINDOWS_SUFFIXES):
         yield StartedFile(call.locate(call.words[0] + suffix), call.folder)
     program = name_program(call.words[0])
-    is_wrapper = program not in _PROGRAMS and (_WRAPPER.fullmatch(program) or _WRAPPER.fullmatch(call.words[0]))
+    is_wrapper = program not in _PROGRAMS and (program in WRAPPERS or program in VERBS_BY_WRAPPER)
     if is_wrapper or _ASSIGNMENT.match(call.words[0]):
         yield from _follow_wrapper(call, files)
     elif follow := _PROGRAMS.get(program):

@@ -2,21 +2,11 @@
 
 import re
 
-from bot.toolchains.suites.calls import Call, name_program
+from bot.toolchains.suites.calls import VERBS_BY_WRAPPER, WRAPPERS, Call, name_program
 
 NODE_MANAGERS = ("npm", "pnpm", "yarn", "bun")
 PYTHONS = ("python", "py", "pypy")
 _ASSIGNMENT = re.compile(r"\w+=")
-_WRAPPERS = {
-    *("npx", "pnpx", "bunx", "uvx", "corepack", "cross-env", "dotenv", "c", "nyc", "env", "exec", "time", "timeout"),
-    *("nice", "xvfb-run", "xargs", "env-cmd", "call", "if", "then", "else", "elif", "do", "!", "{"),
-}
-"""The programs that start their first operand. ``name_program`` makes ``c`` of ``c8``."""
-_VERBS_BY_WRAPPER = {
-    **dict.fromkeys(("uv", "poetry", "pipenv", "pdm", "hatch", "pixi", "conda", "pipx", "coverage"), ("run",)),
-    **dict.fromkeys((*NODE_MANAGERS, "bundle"), ("exec", "dlx", "x")),
-}
-"""The programs that start another one after one of these words."""
 _OPTIONS_WITH_VALUE = {
     *("--with", "--group", "--extra", "--python", "--package", "--from", "--env-file", "--project", "--directory"),
     *("--filter", "-F", "--prefix", "-C", "--dir", "--cwd", "--workspace", "--source", "--reporter", "-e", "-p", "-n"),
@@ -55,6 +45,6 @@ def _find_inner_program(call: Call) -> int | None:
     ]
     if not operands:
         return None
-    if program in _WRAPPERS or (program in PYTHONS and words[operands[0] - 1] == "-m"):
+    if program in WRAPPERS or (program in PYTHONS and words[operands[0] - 1] == "-m"):
         return operands[0]
-    return operands[1] if operands[1:] and words[operands[0]] in _VERBS_BY_WRAPPER.get(program, ()) else None
+    return operands[1] if operands[1:] and words[operands[0]] in VERBS_BY_WRAPPER.get(program, ()) else None

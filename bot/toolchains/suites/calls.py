@@ -9,6 +9,16 @@ from itertools import pairwise
 
 from bot.toolchains.suites.change import FileRole
 
+WRAPPERS = {
+    *("npx", "pnpx", "bunx", "uvx", "corepack", "cross-env", "dotenv", "c", "nyc", "env", "exec", "time", "timeout"),
+    *("nice", "xvfb-run", "xargs", "env-cmd", "call", "if", "then", "else", "elif", "do", "!", "{"),
+}
+"""The programs that start their first operand. ``name_program`` makes ``c`` of ``c8``."""
+VERBS_BY_WRAPPER = {
+    **dict.fromkeys(("uv", "poetry", "pipenv", "pdm", "hatch", "pixi", "conda", "pipx", "coverage"), ("run",)),
+    **dict.fromkeys(("npm", "pnpm", "yarn", "bun", "bundle"), ("exec", "dlx", "x")),
+}
+"""The programs that start another one after one of these words."""
 _TOKEN = re.compile(r"""(?:"[^"\n]*"|'[^'\n]*'|[^\s;&|()"'`])+|[;&|()`\n]""")
 _QUOTED = re.compile(r"""(["'])(.*?)\1""")
 _COMMENT = re.compile(r"(?:^|[ \t])#.*|^[ \t@]*(?:rem\b|::).*", re.MULTILINE | re.IGNORECASE)

@@ -52,6 +52,7 @@ def test_script_is_proposed_only_if_it_is_harmless(script):
         {"Makefile": "build:\n\t$(MAKE) -C site ship\n", "site/Makefile": "ship:\n\tscp a host:\n"},
         {"Makefile": "include more.mk\ntest: ship\n\t./run\n", "more.mk": "TOOL = aws\nship:\n\t$(TOOL) s3 sync\n"},
         {"package.json": write_package({"build": "pwsh a.ps1"}), "a.ps1": decode_manifest("a.ps1", IN_UTF16)},
+        {"package.json": write_package({"build": "tsc && env-cmd -f .env npm run send", "send": "vercel"})},
         {"Makefile": "all: deploy\ndeploy:\n\t./tool\n"},
         {"Makefile": "test: send-prod\n\t./run\nsend-%:\n\tscp a host:\n"},
         {"Makefile": "define SEND\nscp a host:\nendef\nbuild:\n\tcc a.c\n\t$(call SEND,prod)\n"},
