@@ -1,8 +1,9 @@
 """Says which tests of a run have failed and passed, from what the command printed and from its report file."""
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from bot.toolchains.suite_calls import READERS, find_suite_call
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, RunCounts, RunReport
@@ -10,6 +11,8 @@ from bot.toolchains.table import SUITES
 
 _COLOUR = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
 _LOW_COVERAGE = re.compile("|".join(pattern for suite in SUITES for pattern in suite.low_coverage_patterns))
+_RUN_END = re.compile("|".join(filter(None, (reader.end_pattern for reader in READERS.values()))), re.MULTILINE)
+_MAX_SUITES = 200
 _MAX_LINE_LENGTH = 1_000
 _MAX_NAME_LENGTH = 500
 _ADDRESS = re.compile(r"(?<= at 0x)[0-9a-fA-F]{6,}")
@@ -33,29 +36,68 @@ def read_test_output(
     text = "".join(f"{line[:_MAX_LINE_LENGTH].rstrip()}\n" for line in lines)
     call = find_suite_call(tuple(command))
     readers = [call.reader] if call.runs_alone else READERS.values()
-    by_reader = {reader: _read_results(reader, text, is_complete) for reader in readers}
-    seen = [reader for reader, result in by_reader.items() if result.summaries or result.failing or result.is_aborted]
-    results = [by_reader[reader] for reader in seen]
-    summaries = [counts for result in results for counts in result.summaries]
-    # A test can print a summary before the real one, or at exit after it. So of several, none is believed.
-    counts = summaries[0] if len(summaries) == 1 else None
-    is_one_run = is_complete and len(results) <= 1 and len(summaries) <= 1
-    is_aborted = any(result.is_aborted for result in results)
-    printed = RunReport(
-        counts,
-        failing=tuple(name for result in results for name in result.failing),
-        misses_coverage=bool(_LOW_COVERAGE.search(text)),
-        passing=tuple(name for result in results for name in result.passing),
-        has_names=is_one_run and not is_aborted and any(result.names_each_failure for result in results),
-    )
+    results = _read_all_results(readers, text, is_complete)
+    printed = _report_one_suite(results.values(), is_complete)
+    printed = replace(printed, misses_coverage=bool(_LOW_COVERAGE.search(text)))
+    is_one_run = is_complete and _count_runs(results.values()) <= 1
+    if written and not written.has_names:
+        return replace(printed, has_names=False)
+    # Each run of a program writes the file anew, so only the output has all suites.
+    if is_complete and not is_one_run and not call.runs_alone and (suites := _read_suites(text)):
+        return _join_suites(suites, printed.misses_coverage)
     if written is None:
         return printed
-    # Each run of a program writes the file anew, so it may lack the failures of an earlier one.
     lacks_failures = printed.failing and not written.failing
-    is_only_report = call.runs_alone or (is_one_run and {*seen} <= {writer or call.reader} and not lacks_failures)
-    if not written.has_names or not is_only_report:
+    if not (call.runs_alone or (is_one_run and {*results} <= {writer or call.reader} and not lacks_failures)):
         return replace(printed, failing=printed.failing or written.failing, has_names=False)
-    return replace(_join_reports(written, printed), has_names=not is_aborted)
+    return replace(_join_reports(written, printed), has_names=not any(row.is_aborted for row in results.values()))
+
+
+def _read_all_results(
+    readers: Iterable[OutputReader], text: str, is_complete: bool
+) -> dict[OutputReader, PrintedResults]:
+    """Return the results of each of ``readers`` whose program has written to ``text``."""
+    results = {reader: _read_results(reader, text, is_complete) for reader in readers}
+    return {reader: row for reader, row in results.items() if row.summaries or row.failing or row.is_aborted}
+
+
+def _count_runs(results: Iterable[PrintedResults]) -> int:
+    return sum(len(result.summaries) or 1 for result in results)
+
+
+def _report_one_suite(results: Collection[PrintedResults], is_complete: bool) -> RunReport:
+    """Return what ``results`` say. The report has names only if they are those of one whole run."""
+    summaries = [counts for result in results for counts in result.summaries]
+    is_one_run = is_complete and _count_runs(results) == 1
+    return RunReport(
+        # A test can print a summary before the real one, or at exit after it. So of several, none is believed.
+        counts=summaries[0] if len(summaries) == 1 else None,
+        failing=tuple(name for result in results for name in result.failing),
+        passing=tuple(name for result in results for name in result.passing),
+        has_names=is_one_run and all(result.names_each_failure and not result.is_aborted for result in results),
+    )
+
+
+def _read_suites(text: str) -> list[RunReport]:
+    """Return the report of each suite whose output is in ``text``, or none unless they all have names."""
+    ends = [match.end() for match in _RUN_END.finditer(text)]
+    if len(ends) > _MAX_SUITES:
+        return []
+    parts = (text[start:end] + "\n" for start, end in pairwise((0, *ends, len(text))))
+    found = (_read_all_results(READERS.values(), part, is_complete=True) for part in parts)
+    suites = [_report_one_suite(results.values(), is_complete=True) for results in found if results]
+    return suites if all(suite.has_names for suite in suites) else []
+
+
+def _join_suites(suites: Sequence[RunReport], misses_coverage: bool) -> RunReport:
+    names_all_passes = all(suite.passing or not suite.passed_count for suite in suites)
+    return RunReport(
+        failing=tuple(name for suite in suites for name in suite.failing),
+        misses_coverage=misses_coverage,
+        passing=tuple(name for suite in suites for name in suite.passing) if names_all_passes else (),
+        has_names=True,
+        counts_by_suite=tuple(suite.counts for suite in suites),
+    )
 
 
 def _read_results(reader: OutputReader, text: str, is_complete: bool) -> PrintedResults:

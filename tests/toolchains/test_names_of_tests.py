@@ -85,11 +85,10 @@ def test_report_gives_the_same_names_as_the_output(program):
 
 
 @pytest.mark.parametrize("program", FAILING)
-def test_output_that_is_cut_or_has_two_runs_has_no_names(program):
+def test_output_that_is_cut_has_no_names(program):
     output = read_output(program)
     assert not read_names(output[:50]).has_names
     assert not read_names(output, is_complete=False).has_names
-    assert not read_names(output + read_output("unittest")).has_names
 
 
 @pytest.mark.parametrize(
@@ -195,3 +194,26 @@ def test_names_lose_what_changes_between_runs():
 def test_options_reach_only_the_test_program(command, script, expected):
     call = find_suite_call(tuple(shlex.split(command)), json.dumps({"scripts": {"test": script}}))
     assert " ".join(call.build_words("R")) == (expected or command)
+
+
+@pytest.mark.parametrize("first", ["pytest", "unittest", "node-tap", "node-spec", "jest", "vitest"])
+@pytest.mark.parametrize("second", ["pytest", "node-spec", "jest", "go"])
+def test_command_with_several_suites_names_the_failures_of_each(first, second):
+    report = read_names(read_output(first) + read_output(second), "make", "test")
+
+    assert (report.has_names, report.suite_count) == (True, 2)
+    assert sorted(report.failing) == sorted(FAILING[first] + FAILING[second])
+    assert report.passed_count == sum(read_names(read_output(program)).passed_count for program in (first, second))
+
+
+@pytest.mark.parametrize(
+    "output",
+    [
+        pytest.param("{whole}ImportError while loading conftest 'conftest.py'.\n", id="crash"),
+        pytest.param("{whole}!!!!!! stopping after 1 failures !!!!!!\n1 failed in 0.01s\n", id="stop"),
+        pytest.param("{whole}1 failed in 0.01s\n", id="unnamed"),
+        pytest.param("----- Captured stdout call -----\n.   [100%]\n1 passed in 0.01s\n{whole}", id="inner"),
+    ],
+)
+def test_several_suites_have_no_names_unless_each_is_a_whole_run(output):
+    assert not read_names(output.format(whole=read_output("pytest")), "make", "test").has_names

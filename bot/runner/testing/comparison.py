@@ -88,17 +88,18 @@ def _find_new_failure(earlier: CommandRun, run: CommandRun) -> NewFailure | None
     if names:
         return NewFailure(run, names)
     # A crash, a time-out or a failed build names no test, and yet those that passed no longer do.
-    has_broken_off = earlier.report.has_names and not run.names_its_failures and _has_lost_passes(earlier, run)
-    return NewFailure(run, ()) if has_broken_off else None
+    has_broken_off = not run.names_its_failures and _has_lost_passes(earlier, run)
+    has_lost_suite = run.report.suite_count < earlier.report.suite_count
+    return NewFailure(run, ()) if earlier.report.has_names and (has_broken_off or has_lost_suite) else None
 
 
 def _has_lost_passes(earlier: CommandRun, run: CommandRun) -> bool:
     """Return whether ``run`` fails to show that the tests which passed in ``earlier`` have all run again."""
     if not run.report.has_names:
-        return bool(earlier.report.passing or _count_passed(earlier))
+        return earlier.report.passed_count > 0
     if earlier.report.passing and run.report.passing:
         return not set(run.report.passing).issuperset(earlier.report.passing)
-    return _count_passed(run) < _count_passed(earlier)
+    return run.report.passed_count < earlier.report.passed_count
 
 
 def _list_common_failures(earlier: CommandRun, run: CommandRun) -> list[str]:
@@ -115,9 +116,5 @@ def _list_mended(earlier: CommandRun, run: CommandRun) -> list[str]:
     if run.report.passing:
         passing = set(run.report.passing)
         return [run.name_test(name) for name in no_longer_failing if name in passing]
-    has_enough_passes = _count_passed(run) - _count_passed(earlier) >= len(no_longer_failing)
+    has_enough_passes = run.report.passed_count - earlier.report.passed_count >= len(no_longer_failing)
     return [*map(run.name_test, no_longer_failing)] if has_enough_passes else []
-
-
-def _count_passed(run: CommandRun) -> int:
-    return run.report.counts.passed if run.report.counts else 0

@@ -53,8 +53,7 @@ class CommandRun:
         """Whether anything has passed in this run: the command itself, or one of the tests that it names."""
         if self.has_passed:
             return not self.report.had_no_test
-        counts = self.report.counts
-        return self.names_its_failures and bool(self.report.passing or (counts and counts.passed))
+        return self.names_its_failures and self.report.passed_count > 0
 
     def name_test(self, name: str) -> str:
         """Return the name under which people see one of this command's tests."""

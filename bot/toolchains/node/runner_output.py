@@ -12,6 +12,7 @@ from bot.toolchains.suites.tap import NODE_SUMMARY, list_points
 _TREE_LINE = re.compile(r"^( *)([▶✖✔]) (.+?)( \([\d.]+ms\))?( # .*)?$", re.MULTILINE)
 _LISTED_FAILURE = re.compile(r"^test at (.+)\n✖ (.+?)(?: \([\d.]+ms\))?( # .*)?$", re.MULTILINE)
 _LIST_HEADING = "\n✖ failing tests:\n"
+NODE_RUN_END = rf"{NODE_SUMMARY.pattern}.*\n(?:{_LIST_HEADING}(?:test at .+\n.*\n|(?: .*)?\n)*)?"
 _POSITION = re.compile(r":\d+:\d+$")
 
 

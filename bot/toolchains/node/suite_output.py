@@ -8,7 +8,7 @@ from functools import partial
 from itertools import pairwise
 from typing import BinaryIO
 
-from bot.toolchains.node.runner_output import read_node_output
+from bot.toolchains.node.runner_output import NODE_RUN_END, read_node_output
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import add_options
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, ReportFormat, RunCounts, RunReport
@@ -193,15 +193,17 @@ def _read_bun_output(output: str) -> PrintedResults:
 
 READERS = {
     # The program `node` also starts the others, so its option stands for its own runner.
-    "--test": OutputReader(read_node_output),
+    "--test": OutputReader(read_node_output, end_pattern=NODE_RUN_END),
     "jest": OutputReader(
         _read_jest_output,
+        end_pattern=_JEST_SUMMARY,
         ask_for_names=_ask_jest_for_names,
         shorten_output=partial(_REPORT_NOTICE.sub, ""),
         report=ReportFormat(".json", _read_jest_report, (), r"--json|--output-?[fF]ile"),
     ),
     "vitest": OutputReader(
         _read_vitest_output,
+        end_pattern=r"^ +Start at .*",
         ask_for_names=_ask_vitest_for_names,
         shorten_output=partial(_REPORT_NOTICE.sub, ""),
         report=ReportFormat(

@@ -41,6 +41,8 @@ def _read_pytest_output(output: str) -> PrintedResults:
     before, *lists = _PYTEST_LIST.split(output)
     # With -qq, a run prints no numbers.
     runs = max(len(lists), len(_PYTEST_PROGRESS_END.findall(output))) + len(_PYTEST_CRASH.findall(output))
+    # A failed test shows the output of a pytest that it has started itself.
+    runs += "[100%]\n" in output.partition("- Captured std")[2]
     summaries += [None] * (runs - len(summaries))
     # What stands before the last list may be the output of a test.
     last_list = lists[-1] if lists else ""
@@ -133,6 +135,7 @@ def _ask_unittest_for_names(arguments: Command, _report_path: str) -> Command:
 READERS = {
     "pytest": OutputReader(
         _read_pytest_output,
+        end_pattern=_PYTEST_SUMMARY,
         ask_for_names=_ask_pytest_for_names,
         shorten_output=lambda output: _PYTEST_ADDED_LINE.sub("", output),
         report=ReportFormat(
@@ -142,6 +145,7 @@ READERS = {
     ),
     "unittest": OutputReader(
         _read_unittest_output,
+        end_pattern=_UNITTEST_SUMMARY.pattern,
         ask_for_names=_ask_unittest_for_names,
         shorten_output=lambda output: _UNITTEST_ADDED_LINE.sub("", output),
     ),

@@ -36,6 +36,17 @@ class RunReport:
 
     A test has the same name in each run, and in each folder. Two tests with one name are listed twice.
     """
+    counts_by_suite: tuple[RunCounts | None, ...] = ()
+    """The numbers of each suite, if the command has run several. A test may have printed one of them."""
+
+    @property
+    def suite_count(self) -> int:
+        return len(self.counts_by_suite) or 1
+
+    @property
+    def passed_count(self) -> int:
+        """How many tests are known to have passed."""
+        return sum(counts.passed for counts in (self.counts, *self.counts_by_suite) if counts) or len(self.passing)
 
     @property
     def had_no_test(self) -> bool:
@@ -78,6 +89,8 @@ class OutputReader:
     read_output: Callable[[str], PrintedResults]
     needs_whole_output: bool = False
     """Whether the numbers are wrong if the output's start is missing."""
+    end_pattern: str = ""
+    """A regular expression for the last lines of a run, after which the output of another suite may follow."""
     subcommand: str = ""
     """The first argument, if the program needs one to run tests."""
     ask_for_names: Callable[[Command, str], Command] = lambda arguments, _report_path: arguments

@@ -10,6 +10,7 @@ def build_command_run(words, program="test"):
 
     `+a` is a test that passed, and `-a` one that failed. `!` lets the command fail although no test did. With `text`
     the program counts its passed tests, and does not name them. With `cut`, or without any test, it has no names.
+    `;` stands between two suites.
     """
     words = words.split()
     passing = tuple(word[1:] for word in words if word.startswith("+"))
@@ -20,6 +21,7 @@ def build_command_run(words, program="test"):
         failing,
         passing=() if "text" in words else passing,
         has_names=has_names,
+        counts_by_suite=(None,) * (words.count(";") + 1) if ";" in words else (),
     )
     return CommandRun(ProjectCommand((program,)), program, has_passed=not failing and "!" not in words, report=report)
 

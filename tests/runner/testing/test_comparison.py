@@ -39,6 +39,8 @@ def describe(comparison):
         ("+a -b", "+a -b cut", "command"),
         ("+a +c -b", "+a !", "command"),  # A step before the tests `c` and `b` has failed.
         ("+a +c -b text", "+a ! text", "command"),
+        ("+a -b ; +c", "+a -b ; +c", "fine"),
+        ("+a -b ; +c", "+a -b", "command"),  # The second suite has crashed without a word.
         ("+a !", "-a", "a"),
         ("+a -b cut", "-a cut", "a"),
         ("!", "!", "unchecked"),

@@ -91,10 +91,9 @@ def _describe_set_up(
 
 
 def _describe_test(run: CommandRun, secrets: SecretScanner) -> CommandResult:
-    counts = run.report.counts
     result = replace(
         _describe_unrun(run.command, secrets, is_set_up=False),
-        passed_count=counts.passed if counts else len(run.report.passing),
+        passed_count=run.report.passed_count,
     )
     if run.has_passed and run.checks_something:
         return replace(result, outcome=CommandOutcome.PASSES)
