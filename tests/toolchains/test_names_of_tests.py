@@ -217,3 +217,10 @@ def test_command_with_several_suites_names_the_failures_of_each(first, second):
 )
 def test_several_suites_have_no_names_unless_each_is_a_whole_run(output):
     assert not read_names(output.format(whole=read_output("pytest")), "make", "test").has_names
+
+
+def test_unittest_counts_a_test_once_however_many_of_its_subtests_fail():
+    names = ("test_each (a.B.test_each) (n=1)", "test_each (a.B.test_each) (n=2)", "setUpClass (a.C)")
+    failures = "".join(f"{'=' * 70}\nFAIL: {name}\n" for name in names)
+    report = read_names(f"{failures}{'-' * 70}\nRan 2 tests in 0.001s\n\nFAILED (failures=3)\n")
+    assert (report.has_names, report.passed_count) == (True, 1)

@@ -91,8 +91,10 @@ def _name_pytest_case(attributes: Mapping[str, str]) -> str:
 
 
 def _read_unittest_output(output: str) -> PrintedResults:
-    summaries = list(_list_unittest_summaries(output))
     failures = _UNITTEST_FAILURE.findall(output)
+    # A subtest, and the set-up of a class or module, count as a failure but not as a test.
+    failed_tests = {(method, owner) for method, owner, _ in failures if not method.startswith(("setUp", "tearDown"))}
+    summaries = list(_list_unittest_summaries(output, len(failures) - len(failed_tests)))
     starts = _UNITTEST_START.split(output.partition("=" * 70)[0])[1:] if summaries else []
     passing = [
         _name_unittest_case(method, owner)
@@ -108,13 +110,13 @@ def _read_unittest_output(output: str) -> PrintedResults:
     )
 
 
-def _list_unittest_summaries(output: str) -> Iterator[RunCounts]:
+def _list_unittest_summaries(output: str, failures_without_test: int) -> Iterator[RunCounts]:
     for total, details in _UNITTEST_SUMMARY.findall(output):
         numbers = Counter({name: int(number) for name, number in re.findall(r"(\w[a-z ]+)=(\d{1,9})", details)})
         failed = numbers["failures"] + numbers["errors"] + numbers["unexpected successes"]
         skipped = numbers["skipped"] + numbers["expected failures"]
-        # Each subtest counts as a failure, but not as a test.
-        yield RunCounts(passed=max(0, int(total) - failed - skipped), failed=failed, skipped=skipped)
+        passed = int(total) - skipped - max(0, failed - failures_without_test)
+        yield RunCounts(passed=max(0, passed), failed=failed, skipped=skipped)
 
 
 def _name_unittest_case(method: str, owner: str) -> str:
