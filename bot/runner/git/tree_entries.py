@@ -1,10 +1,14 @@
 """Lists and reads the files of a commit."""
 
-from collections.abc import Collection, Mapping
-from typing import NamedTuple
+import asyncio
+from collections.abc import Callable, Collection, Mapping
+from typing import NamedTuple, TypeVar
 
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, split_nul_separated
+from bot.toolchains.suites.change import CommitFiles
+
+Answer = TypeVar("Answer")
 
 MAX_READ_BYTES = 2_000_000
 """The size above which a file is judged by its path alone."""
@@ -34,3 +38,15 @@ async def read_contents(git: Git, entries: Mapping[str, TreeEntry], paths: Colle
     small_ids = [object_id for object_id, size in sizes.items() if size <= MAX_READ_BYTES]
     contents = await read_blob_contents(git, small_ids) if small_ids else {}
     return {path: contents.get(ids.get(path, ""), b"") for path in paths}
+
+
+async def inspect_files(git: Git, commit: str, ask: Callable[[CommitFiles], Answer]) -> Answer:
+    """Return what ``ask`` says about the files of ``commit``, once it has got each that it reads. Raises Outage."""
+    entries = await read_entries(git, commit)
+    files = CommitFiles({*entries})
+    while True:
+        answer = await asyncio.to_thread(ask, files)
+        unread = files.requested - files.contents.keys()
+        if not unread:
+            return answer
+        files.contents.update(await read_contents(git, entries, unread))

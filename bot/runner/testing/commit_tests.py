@@ -4,7 +4,8 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Collection, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
@@ -13,12 +14,14 @@ from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
+from bot.runner.git.tree_entries import inspect_files
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries
+from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.project_command import ProjectCommand
 
 
@@ -147,17 +150,21 @@ class CommitTester:
                 add_to_log(self.log, f"=== {label} is left out, since neither this commit nor its base has that folder")
                 continue
             ended = await run_test_command(job, command)
-            runs.append(
-                CommandRun(
-                    command,
-                    label,
-                    has_passed=ended.ending.kind == "exited",
-                    report=ended.report,
-                    detail=ended.ending.detail,
-                    output=ended.output,
-                    is_timed_out=ended.ending.kind == "limit",
-                )
+            run = CommandRun(
+                command,
+                label,
+                has_passed=ended.ending.kind == "exited",
+                report=ended.report,
+                detail=ended.ending.detail,
+                output=ended.output,
+                is_timed_out=ended.ending.kind == "limit",
             )
+            if run.names_its_failures:
+                ask = partial(has_later_steps, command, run.report.suite_count)
+                run = replace(
+                    run, hides_later_steps=await inspect_files(self._get_clone(target).git, target.commit, ask)
+                )
+            runs.append(run)
         return SuiteRun(tuple(runs))
 
     async def _has_base_folder(self, target: CheckoutTarget, command: ProjectCommand) -> bool:

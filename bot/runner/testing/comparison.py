@@ -4,7 +4,7 @@ This is the only place that says whether a failure is new. Pushes, earlier tests
 """
 
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.runner.testing.results import CommandRun, SuiteRun
 
@@ -63,6 +63,8 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
             new_failures.append(failure)
         elif not (earlier.names_its_failures and run.checks_something):
             unchecked.append(run)
+        elif run.hides_later_steps:
+            unchecked.append(replace(run, label=f"{run.label} (the steps after its failed tests)"))
         old_failures += _list_common_failures(earlier, run)
     return Comparison(
         new_failures=tuple(new_failures),
@@ -85,21 +87,24 @@ def _find_new_failure(earlier: CommandRun, run: CommandRun) -> NewFailure | None
     else:
         passed_before = set(earlier.report.passing).difference(earlier.report.failing)
         names = tuple(dict.fromkeys(name for name in run.report.failing if name in passed_before))
-    if names:
-        return NewFailure(run, names)
-    # A crash, a time-out or a failed build names no test, and yet those that passed no longer do.
-    has_broken_off = not run.names_its_failures and _has_lost_passes(earlier, run)
-    has_lost_suite = run.report.suite_count < earlier.report.suite_count
-    return NewFailure(run, ()) if earlier.report.has_names and (has_broken_off or has_lost_suite) else None
+    return NewFailure(run, names) if names or _has_broken_off(earlier, run) else None
 
 
-def _has_lost_passes(earlier: CommandRun, run: CommandRun) -> bool:
-    """Return whether ``run`` fails to show that the tests which passed in ``earlier`` have all run again."""
-    if not run.report.has_names:
-        return earlier.report.passed_count > 0
-    if earlier.report.passing and run.report.passing:
-        return not set(run.report.passing).issuperset(earlier.report.passing)
-    return run.report.passed_count < earlier.report.passed_count
+def _has_broken_off(earlier: CommandRun, run: CommandRun) -> bool:
+    """Return whether tests that passed no longer run, as after a crash, a time-out or a failed build."""
+    before = earlier.report
+    after = run.report
+    if not before.has_names:
+        return earlier.can_be_compared and not after.passed_count
+    if after.suite_count < before.suite_count:
+        return True
+    if run.names_its_failures:  # A test that is gone is the matter of the earlier tests.
+        return False
+    if not after.has_names:
+        return before.passed_count > 0
+    if before.passing and after.passing:
+        return not set(after.passing).issuperset(before.passing)
+    return after.passed_count < before.passed_count
 
 
 def _list_common_failures(earlier: CommandRun, run: CommandRun) -> list[str]:

@@ -42,6 +42,8 @@ class CommandRun:
     output: str = ""
     """What it wrote, without secrets. A remembered result has only the end."""
     is_timed_out: bool = False
+    hides_later_steps: bool = False
+    """Whether the command has checks after its failed tests, so that nothing is known about those."""
 
     @property
     def names_its_failures(self) -> bool:
@@ -54,6 +56,13 @@ class CommandRun:
         if self.has_passed:
             return not self.report.had_no_test
         return self.names_its_failures and self.report.passed_count > 0
+
+    @property
+    def can_be_compared(self) -> bool:
+        """Whether a later run can be told to be worse. That includes tests that pass in a command that fails."""
+        report = self.report
+        has_known_passes = bool(report.passing or (report.has_names and report.passed_count))
+        return self.checks_something or self.names_its_failures or (has_known_passes and not self.is_timed_out)
 
     def name_test(self, name: str) -> str:
         """Return the name under which people see one of this command's tests."""
@@ -86,7 +95,7 @@ class SuiteRun:
     @property
     def can_be_compared(self) -> bool:
         """Whether other runs can be held against this one. If those of a base cannot, its repository waits."""
-        return self.has_passed or any(run.checks_something or run.names_its_failures for run in self.commands)
+        return self.has_passed or any(run.can_be_compared for run in self.commands)
 
     @property
     def report(self) -> RunReport:

@@ -122,16 +122,28 @@ def _follow_recipes(call: Call, files: CommitFiles, names: Sequence[str]) -> Ite
     targets = [operand for operand in operands if "=" not in operand]
     if not targets:
         targets = [head.split()[0] for head, _, _ in rules if not head.startswith(".")][:1]
-    for target in targets:
+
+    def list_steps(target: str) -> Iterator[Step | str]:
+        """Yield the prerequisites of ``target``, and then its own calls."""
         for head, rest, recipe in rules:
             if any(_is_rule_for(name, target) for name in head.split()):
                 yield ManifestScript(paths[0], target)
                 prerequisites, _, first_line = rest.partition("#")[0].partition(";")
                 # just writes a dependency that has arguments in brackets.
-                targets.extend(sorted({name.strip("()") for name in prerequisites.split()} - set(targets)))
+                yield from (name.strip("()") for name in prerequisites.split())
                 defined = [definitions.get(name, "") for name in re.findall(r"\$[({](?:call )?(\w+)", recipe)]
                 for line in (first_line, *recipe.splitlines(), *defined):
                     yield from split_calls(line, call.folder)
+
+    pending: list[Step | str] = [*reversed(targets)]
+    made = set[str]()
+    while pending:
+        step = pending.pop()
+        if not isinstance(step, str):
+            yield step
+        elif step not in made:
+            made.add(step)
+            pending += reversed([*list_steps(step)])
 
 
 def _is_rule_for(name: str, target: str) -> bool:

@@ -43,6 +43,8 @@ def describe(comparison):
         ("+a -b ; +c", "+a -b", "command"),  # The second suite has crashed without a word.
         ("+a !", "-a", "a"),
         ("+a -b cut", "-a cut", "a"),
+        ("+a -b cut", "!", "command"),
+        ("+a -b cut", "+a -b cut", "unchecked"),
         ("!", "!", "unchecked"),
         ("!", "+a -b", "unchecked"),
         ("+a -b cut", "+a -b", "unchecked"),
@@ -75,6 +77,9 @@ def test_command_that_the_earlier_run_lacks_must_pass():
         (build_run(lint="", test="!"), build_run(lint="", test="!"), True),
         (build_run(lint="!", test="!"), build_run(lint="", test="!"), True),
         (build_run(lint="!", test="-a"), build_run(lint="!", test="-a"), True),
+        (build_run(test="+a !"), build_run(test="+a !"), True),  # It misses only its threshold of coverage.
+        (build_run(test="+a -b cut"), build_run(test="+a -b cut"), True),
+        (build_run(test="+a -b cut text"), build_run(test="+a -b cut text"), False),
         (FAILED_SET_UP, build_run(lint="", test="+a -b"), False),
     ],
 )

@@ -104,6 +104,17 @@ async def test_command_that_fails_on_both_sides_checks_nothing_and_does_not_hide
 
 
 @long
+async def test_step_that_an_old_failure_keeps_from_running_is_named_as_not_checked(machine):
+    push_to_base(machine, RED_PROJECT)
+
+    assert await machine.run_once(HARMLESS, f"{UNITTEST} && {UNITTEST} discover web") == ["pull-request"]
+
+    comparison = read_last_proof(machine).comparison
+    assert shorten(comparison.old_failures) == ["test_tax"]
+    assert comparison.unchecked_commands[0].endswith("(the steps after its failed tests)")
+
+
+@long
 async def test_project_that_the_base_lacks_must_pass_and_one_that_both_lack_is_left_out(machine):
     machine.configure(setup=(ProjectCommand(("false",), "gone"),))
     commands = [ProjectCommand(("sh", "test.sh"), "web"), ProjectCommand(("false",), "gone")]
@@ -113,15 +124,18 @@ async def test_project_that_the_base_lacks_must_pass_and_one_that_both_lack_is_l
 
 
 @long
-async def test_repair_must_not_break_again_what_its_branch_has_mended(machine):
+async def test_repair_must_not_break_again_what_its_branch_has_mended(machine, tmp_path):
     machine.lab.person.merges = False
     push_to_base(machine, RED_PROJECT)
-    assert await machine.run_once(script_agent(write_code(price=1, tax=2)), UNITTEST) == ["pull-request"]
+    second_mends = 'echo "tax = $ECOS_ATTEMPT; price = tax - 1" >> shop.py'
+    assert await machine.run_once(second_mends, UNITTEST) == ["tests-failed", "pull-request"]
     machine.lab.comment("shop/api#2", "/ecos repair")
 
-    endings = await machine.run_once(script_agent(write_code(price=1, tax=3)), UNITTEST)
+    breaking = script_agent(write_code(price=1, tax=3))
+    endings = await machine.run_once(f"cat >> {tmp_path}/prompt; {breaking}", UNITTEST)
 
     assert endings[0] == "tests-failed"
+    assert "What fails already" not in (tmp_path / "prompt").read_text()
 
 
 @long
