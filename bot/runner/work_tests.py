@@ -89,7 +89,10 @@ class WorkTester:
 
     async def list_old_failures(self, workspace: Workspace) -> list[str]:
         """Return lines that name what is known to fail before the work, and need not pass. Nothing is run."""
-        run = None if self._parts.profile.tests_first else await self._recall_start(workspace)
+        # After a failed test of the merge, what the plan has broken on the base must pass too.
+        if self._parts.profile.tests_first or self._job.commits_before_plan:
+            return []
+        run = await self._recall_start(workspace, self._find_branch_tip(workspace))
         return [*list_names(list_known_failures(run))] if run and run.can_be_compared else []
 
     async def test_commit(
@@ -150,9 +153,8 @@ class WorkTester:
         tip = self._find_branch_tip(workspace)
         return Baseline(self._commit_tester, tip, surroundings, f"{tip.branch} before this work") if tip else None
 
-    async def _recall_start(self, workspace: Workspace) -> SuiteRun | None:
-        """Return the last known result of the plan's branch that the work adds to, or else that of the base."""
-        tip = self._find_branch_tip(workspace) if self._job.joint and not self._job.turn else None
+    async def _recall_start(self, workspace: Workspace, tip: CheckoutTarget | None) -> SuiteRun | None:
+        """Return the last known result of the branch's ``tip``, or else that of the base."""
         known = await self._commit_tester.recall(tip, None) if tip else None
         return known.run if known else await recall_base(self._commit_tester, self._blame.get_base(workspace))
 
@@ -185,7 +187,9 @@ class WorkTester:
     async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:
         """Return the result of acceptable work, together with what the earlier tests say."""
         only_in_workspace = extra_runs.workspace_job is not None
-        start = None if only_in_workspace else await self._recall_start(extra_runs.workspace)
+        # On a plan's branch, what earlier issues have mended is not this one's merit.
+        tip = self._find_branch_tip(extra_runs.workspace) if self._job.joint and not self._job.turn else None
+        start = None if only_in_workspace else await self._recall_start(extra_runs.workspace, tip)
         check = await self._check_earlier_tests(judgement.run, extra_runs)
         if check and check.changed_files and not check.agent_reason:
             summary = self._parts.get_agent_summary(self._job)
