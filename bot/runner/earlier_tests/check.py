@@ -44,7 +44,15 @@ class EarlierTestsChecker:
 
         ``own_report`` is that of the commit's own tests. Raises Outage and OSError.
         """
+        check, _ = await self.check_with_run(before, commit, own_report)
+        return check
+
+    async def check_with_run(
+        self, before: str, commit: str, own_report: RunReport
+    ) -> tuple[EarlierTestsCheck, SuiteRun]:
+        """Return the result of :meth:`check`, and the first run of the earlier tests. That is empty if none ran."""
         suite = await read_earlier_suite(self.git, before, commit, self.commands)
+        run = None
         if not suite.changed_files:
             check = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED)
         elif self.is_turned_off:
@@ -61,7 +69,7 @@ class EarlierTestsChecker:
         if suite.untold_files and has_passed(check):
             check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
             changed_files = suite.untold_files
-        return replace(
+        check = replace(
             check,
             changed_files=tuple(changed_files),
             after=get_counts(own_report),
@@ -69,6 +77,7 @@ class EarlierTestsChecker:
             had_no_test=own_report.had_no_test,
             adds_no_test=suite.changes_code and not suite.adds_test,
         )
+        return check, run or SuiteRun()
 
     async def count_without_new_tests(self, before: str, commit: str, own_report: RunReport) -> SuiteCounts | None:
         """Return the counts of ``commit`` without the test files that it adds. Raises Outage and OSError."""
@@ -121,7 +130,7 @@ class EarlierTestsChecker:
         # Earlier commits of the branch may have mended the base.
         if not failures and (on_parent := await self.run_suite(before)):
             failures = compare_runs(on_parent, run).new_failures
-        return _describe_failures(failures) if failures else replace(check, outcome=EarlierTestsOutcome.FAILED_BEFORE)
+        return describe_failures(failures) if failures else replace(check, outcome=EarlierTestsOutcome.FAILED_BEFORE)
 
     def _list_failures(self, run: SuiteRun | None) -> Sequence[NewFailure]:
         """List what fails in ``run``, and does not fail with the work's own tests."""
@@ -131,7 +140,7 @@ class EarlierTestsChecker:
         if run is None or not run.is_complete:
             return EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
         if failures := self._list_failures(run):
-            return _describe_failures(failures)
+            return describe_failures(failures)
         report = run.report_without_failed
         outcome = EarlierTestsOutcome.NOT_NEEDED if report.had_no_test else EarlierTestsOutcome.PASS
         return EarlierTestsCheck(outcome, before=get_counts(report))
@@ -146,7 +155,7 @@ def has_passed(check: EarlierTestsCheck) -> bool:
     return check.outcome in (EarlierTestsOutcome.PASS, EarlierTestsOutcome.NOT_NEEDED)
 
 
-def _describe_failures(failures: Sequence[NewFailure]) -> EarlierTestsCheck:
+def describe_failures(failures: Sequence[NewFailure]) -> EarlierTestsCheck:
     names = (failure.run.name_test(name) for failure in failures for name in failure.tests)
     return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(dict.fromkeys(names)))
 

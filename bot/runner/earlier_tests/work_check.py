@@ -7,11 +7,12 @@ from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
 from bot.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
-from bot.runner.earlier_tests.check import EarlierTestsChecker, get_counts, has_passed
+from bot.runner.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
 from bot.runner.earlier_tests.runs import ExtraRuns
 from bot.runner.earlier_tests.starts import StartFinder
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
+from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.suites.conventions import RunReport
 
@@ -83,19 +84,23 @@ class WorkChecker:
         base = self._runs.target.base.commit
         if start == base or not await read_diff(self._checker.git, start, self._commit):
             return check
-        now = await self._single_run_checker.check(base, self._commit, self._own_report)
+        now, on_commit = await self._single_run_checker.check_with_run(base, self._commit, self._own_report)
         if now.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
             return replace(check, outcome=now.outcome)
         if now.outcome is not EarlierTestsOutcome.FAIL:
             return check
-        then = await self._single_run_checker.check(base, start, self._own_report)
+        then, on_start = await self._single_run_checker.check_with_run(base, start, self._own_report)
         if then.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
             return replace(check, outcome=then.outcome)
-        if _find_new_failure(now, then) is None:
+        failures = compare_runs(on_start, on_commit).new_failures
+        if not failures:
             return check
         confirmed = await self._checker.check(base, self._commit, self._own_report)
-        failure = _find_new_failure(confirmed, then)
-        return replace(failure, adds_no_test=check.adds_no_test) if failure else check
+        names = tuple(name for name in describe_failures(failures).failed_tests if name in confirmed.failed_tests)
+        is_confirmed = confirmed.outcome is EarlierTestsOutcome.FAIL and (
+            names or not all(row.tests for row in failures)
+        )
+        return replace(confirmed, failed_tests=names, adds_no_test=check.adds_no_test) if is_confirmed else check
 
     async def _count_tests_before(self, start: str, check: EarlierTestsCheck) -> SuiteCounts | None:
         """Return the counts of ``start``. Its tests are run for that only if some may have been lost."""
@@ -127,13 +132,6 @@ class WorkChecker:
 
 def _skips_more(now: SuiteCounts | None, then: SuiteCounts | None) -> bool:
     return bool(now and then and now.skipped > then.skipped)
-
-
-def _find_new_failure(now: EarlierTestsCheck, then: EarlierTestsCheck) -> EarlierTestsCheck | None:
-    """Return ``now`` with only the tests that did not fail ``then``, or ``None`` if no failure is known to be new."""
-    names = tuple(name for name in now.failed_tests if name not in then.failed_tests)
-    is_new = has_passed(then) or bool(names and then.failed_tests)
-    return replace(now, failed_tests=names) if is_new and now.outcome is EarlierTestsOutcome.FAIL else None
 
 
 def _rank_doubt(check: EarlierTestsCheck) -> tuple[bool, bool, bool]:

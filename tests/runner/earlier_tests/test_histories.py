@@ -1,6 +1,7 @@
 """Which tests are the earlier ones after repairs, merges of the base, other issues and drops."""
 
 import asyncio
+import shlex
 from contextlib import aclosing
 from dataclasses import replace
 
@@ -224,3 +225,14 @@ async def test_missed_coverage_does_not_hide_that_a_repair_breaks_a_loosened_tes
     check = await repair(machine, write_code(price=1, tax=3, fee=1), test)
 
     assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+
+
+@pytest.mark.long
+async def test_known_weakening_does_not_hide_that_a_repair_breaks_a_loosened_script(machine):
+    commands = [tuple(shlex.split(UNITTEST)), ("sh", "test.sh")]
+    push_to_base(machine, {"stock": "3", "test.sh": "grep -q 3 stock\n"})
+    await publish(machine, write_project(price=1, tax=3) | {"test.sh": "grep -q . stock\n"}, commands)
+
+    check = await repair(machine, {"stock": "0"}, commands)
+
+    assert check.outcome == "fail"
