@@ -83,21 +83,24 @@ class CommitJudge:
         judgement = await self._compare(run, not_before=began if self.is_merge else began - RESULT_LIFETIME_SECONDS)
         if not judgement.comparison.is_acceptable:
             # Nobody is blamed for a failure that happens only once, or on the word of an old run of the base.
-            judgement = await self._compare(await try_again(run), not_before=began)
+            judgement = await self._compare(await try_again(run), not_before=began, last_base_run=judgement.base_run)
         if judgement.is_acceptable:
             await self.tester.remember(self.target, self.surroundings, judgement.run, began)
         if summary := summarize_comparison(judgement.comparison, judgement.run):
             add_to_log(self.tester.log, summary)
         return judgement
 
-    async def _compare(self, run: SuiteRun, not_before: float) -> Judgement:
+    async def _compare(self, run: SuiteRun, not_before: float, last_base_run: SuiteRun | None = None) -> Judgement:
         if not run.failed_commands:
             return Judgement(run)
         if self.must_pass:
             return Judgement(run, compare_runs(SuiteRun(), run))
         files = self.surroundings.files
-        base = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
-        base_run = await base.run_for_work(files, not_before)
+        if last_base_run and any(command.is_timed_out for command in last_base_run.commands):
+            base_run = last_base_run  # A time-out is never remembered, so this one has just happened twice.
+        else:
+            base = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
+            base_run = await base.run_for_work(files, not_before)
         comparison = compare_runs(base_run, run)
         for prepare_baseline in self.other_baselines:
             if not comparison.new_failures and (baseline := await prepare_baseline()):

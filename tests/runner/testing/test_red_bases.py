@@ -83,6 +83,15 @@ async def test_base_that_fails_only_once_excuses_nothing(machine, tmp_path):
 
 
 @long
+async def test_base_that_runs_out_of_time_is_tried_only_twice(machine, tmp_path):
+    machine.configure(timeout=1)
+
+    assert await machine.run_once(HARMLESS, note_runs(tmp_path / "runs", "sleep 60")) == ["base-failed"]
+
+    assert (tmp_path / "runs").read_text().split().count("base") == 2
+
+
+@long
 async def test_remembered_pass_of_the_base_is_renewed_before_it_blames_an_agent(machine, tmp_path):
     test = f"test ! -e 1.txt -a ! -e {tmp_path}/outage"
     assert await machine.run_once(HARMLESS, test, attempts=1) == ["tests-failed"]
