@@ -123,17 +123,12 @@ def fetch_test_proposals(
     proposals = ProposedTests()
     accepted = load_accepted_tests(environment)
     file = locate_accepted_tests(environment)
-    profiles = [profile] if profile else _load_likely_profiles(environment)
+    profiles = [profile] if profile else load_likely_profiles(environment)
     known: dict[RepoName, CommandList] = {}
     for repository in repositories:
         name = str(repository)
         steps = accepted.get(name.casefold(), RepositorySteps())
-        if profiles and not any(one.takes_accepted_tests(name) for one in profiles):
-            proposals.settled[name] = (
-                f"The profile {profiles[0].name} has its own `test` for {name}, so accepted commands would not run. "
-                "Add commands there, or remove that key to get a proposal."
-            )
-        elif steps.test == ():
+        if steps.test == ():
             proposals.settled[name] = f"{name} is to run no tests: to get a proposal, remove `test: []` from {file}"
         else:
             known[repository] = CommandList(steps.setup or (), steps.test or ())
@@ -152,7 +147,7 @@ def fetch_test_proposals(
     return proposals
 
 
-def _load_likely_profiles(environment: Mapping[str, str]) -> list[AgentLaunchProfile]:
+def load_likely_profiles(environment: Mapping[str, str]) -> list[AgentLaunchProfile]:
     folder = locate_runner_folder(environment, None)
     return [load_local_profile(name, folder, environment) for name in list_likely_profile_names(folder, environment)]
 
@@ -162,7 +157,9 @@ def _describe_limits(repository: str, selection: Selection, profiles: Sequence[A
         yield f"{repository} has checks that need {', '.join(selection.missing_programs)}, which is not on the PATH."
     for profile in profiles:
         own_setup = replace(profile, accepted={}).setup_commands_for(repository)
-        if selection.commands.setup and own_setup and profile.takes_accepted_tests(repository):
+        if selection.commands.test and not profile.takes_accepted_tests(repository):
+            yield f"The profile {profile.name} has its own `test` for {repository}, and will not run these commands."
+        elif selection.commands.setup and own_setup:
             yield f"The profile {profile.name} has its own `setup` for {repository}, which runs instead of this one."
 
 

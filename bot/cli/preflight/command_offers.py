@@ -4,7 +4,7 @@ import json
 from collections.abc import Sequence
 from hashlib import sha256
 
-from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals
+from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals, load_likely_profiles
 from bot.cli.terminal import Terminal
 from bot.features.preflight.report import CommandOffer
 from bot.runner.agents.accepted_tests import add_accepted_commands
@@ -29,12 +29,16 @@ def accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) 
 
 def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> ProposedTests:
     names = [RepoName(*name.split("/")) for name in repositories]
-    return fetch_test_proposals(terminal, terminal.load_settings(), names)
+    settings = terminal.load_settings()
+    profiles = load_likely_profiles(settings)
+    # Accepted commands do not run for a profile that has its own.
+    wanting = [name for name in names if not profiles or any(row.takes_accepted_tests(str(name)) for row in profiles)]
+    return fetch_test_proposals(terminal, settings, wanting)
 
 
 def _build_offer(terminal: Terminal, proposals: ProposedTests) -> CommandOffer:
     commands = {
-        name: " && ".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
+        name: "; ".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())
     }
     return CommandOffer(

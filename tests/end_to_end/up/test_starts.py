@@ -161,7 +161,9 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     assert (code, "has a test command already" in output) == (1, True)
 
     saved.with_name("profiles.yml").write_text("claude: {repositories: {noor/c*: {test: []}, noor/web: {test: []}}}")
-    assert "The profile claude has its own `test`" in (await laptop.run("run", "tests", "noor/core", "--accept"))[1]
+    laptop.act(acts.WriteFile, "core", "go.mod", "module core\n")
+    code, output = await laptop.run("run", "tests", "noor/core", "--accept")
+    assert (code, "The profile claude has its own `test`" in output) == (0, True)
     async with laptop.up("--yes") as up:
         await up.says("Dashboard: ")
         findings = (await laptop.run("doctor"))[1]
