@@ -255,7 +255,7 @@ def _blame_set_up(failure: SetUpFailure) -> AttemptResult:
 def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
     return AttemptResult(
         AgentAttemptEnding.TESTS_FAILED,
-        failures[0].run.detail,
+        f"{failures[0].run.detail} (`{failures[0].run.label}`)",
         describe_new_failures(failures),
         whole_output=join_outputs(failures),
     )

@@ -111,7 +111,7 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
             repository=commands.repository,
             profile=commands.profile if len(profiles) > 1 else "",
             setup=" && ".join(commands.setup),
-            test=" && ".join(commands.test),
+            test="; ".join(commands.test),
         )
         for commands in preflight.commands
         if (commands.setup or commands.test) and not _has_results(preflight.find_base_test(commands))

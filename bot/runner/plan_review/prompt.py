@@ -93,6 +93,6 @@ def _describe_checkouts(job: PlanReviewJob, author: AgentLaunchProfile) -> Itera
         yield f"- `{checkout.folder}/` is {checkout.repository} {version}."
         if tests := author.test_commands_for(checkout.repository):
             commands = (*author.setup_commands_for(checkout.repository), *tests)
-            yield f"  Its tests run with `{' && '.join(map(format_command, commands))}`."
+            yield f"  Its tests run with `{'; '.join(map(format_command, commands))}`."
     if job.has_withheld_code:
         yield "- The plan has work in other repositories, which you may not see. Do not call that work missing."

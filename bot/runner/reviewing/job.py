@@ -89,7 +89,7 @@ class ReviewJob:
             criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
             diff=change.diff,
             start=change.start,
-            tests=" && ".join(set_up_job.describe_test_commands()),
+            tests="; ".join(set_up_job.describe_test_commands()),
             proof=CommitProof(
                 self.passed.earlier_tests,
                 self.passed.test_output,
