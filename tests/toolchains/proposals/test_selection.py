@@ -139,6 +139,14 @@ def test_checks_are_found_in_task_files_and_settings(texts, expected):
     assert "; ".join(list_tests(texts)) == expected
 
 
+def test_member_of_a_bun_workspace_gets_bun_test_if_it_has_tests_but_no_script():
+    texts = {"package.json": write_package({}, workspaces=["api", "cli", "rpc"]), "bun.lock": ""}
+    texts |= {"rpc/package.json": write_package({"test": "bun test"}), "rpc/a.test.ts": ""}
+    texts |= {"api/package.json": "{}", "api/tests/a.test.ts": "", "cli/package.json": "{}"}
+
+    assert list_tests(texts) == ["bun run test (in rpc)", "bun test (in api)"]
+
+
 def test_pester_runs_once_for_all_folders():
     texts = {"a/Makefile": "", "a/A.Tests.ps1": "", "tests/B.Tests.ps1": ""}
 
