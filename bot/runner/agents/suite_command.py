@@ -12,6 +12,7 @@ from bot.runner.agents.supervise import ProgramEnding, run_commands
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.run_reports import read_test_output, tidy_names
 from bot.toolchains.suites.conventions import RunReport
+from bot.toolchains.type_errors import read_type_errors
 
 _NO_TEST_EXIT_CODE = 5
 """The code with which pytest and unittest exit if they find no test."""
@@ -59,6 +60,8 @@ def _read_ending(
         written=request.read_report(),
         writer=request.call.reader if request.call else None,
     )
+    if ending.kind == "crashed" and output.is_complete and report == RunReport():
+        report = read_type_errors(text)
     report = tidy_names(report, command.folder, partial(_clean_names, job))
     if _was_killed(ending):
         report = replace(report, has_names=False)

@@ -113,7 +113,8 @@ def _list_common_failures(earlier: CommandRun, run: CommandRun) -> list[str]:
 
 def _list_mended(earlier: CommandRun, run: CommandRun) -> list[str]:
     """List what failed in ``earlier``, and is known to pass in ``run``. A test that was removed is not mended."""
-    if not earlier.names_its_failures:
+    # A type checker names its errors, and prints nothing once they are mended.
+    if not earlier.names_its_failures or not (earlier.checks_something or run.report.has_names):
         return [run.label] if run.has_passed and run.checks_something else []
     if not run.report.has_names:
         return []

@@ -96,6 +96,7 @@ def test_comparison_is_impossible_only_if_no_command_can_be_compared(before, aft
         ("+a -b", "+a +new", ()),
         ("+a -b text", "+a text", ()),
         ("!", "", ("test",)),
+        ("-a", "", ("test",)),
     ],
 )
 def test_only_a_test_that_now_passes_is_mended_and_not_one_that_was_removed(before, after, mended):

@@ -50,6 +50,18 @@ async def test_old_failure_holds_nothing_up_and_excuses_no_new_one(machine, tmp_
 
 
 @long
+async def test_old_type_error_holds_nothing_up_and_hides_no_new_one(machine):
+    push_to_base(machine, {"errors.log": "a.ts(1,1): error TS2339: No property.\n"})
+    breaking = "echo 'b.ts(1,1): error TS2305: No member.' >> errors.log"
+    moving = "echo 'a.ts(7,1): error TS2339: No property.' > errors.log"
+    agent = f"if [ $ECOS_ATTEMPT = 1 ]; then {breaking}; else {moving}; fi"
+
+    assert await machine.run_once(agent, "cat errors.log; exit 2") == ["tests-failed", "pull-request"]
+
+    assert read_last_proof(machine).comparison.old_failures == ("a.ts: TS2339",)
+
+
+@long
 async def test_issues_on_one_red_base_share_its_result_and_the_review_learns_what_was_mended(machine, tmp_path):
     push_to_base(machine, RED_PROJECT)
     machine.lab.open("api", "Add an index")
