@@ -33,6 +33,7 @@ from benchmarks import (
     performance,
     push_check,
     reading,
+    real_repositories,
     reply,
     review_page,
     run,
@@ -93,6 +94,8 @@ def main() -> int:
         return short_plans.main(sys.argv[2:])
     if sys.argv[1:2] == ["earlier-tests"]:
         return earlier_tests.main(sys.argv[2:])
+    if sys.argv[1:2] == ["real-repositories"]:
+        return real_repositories.main(sys.argv[2:])
     said = _arguments()
     size = TINY if said.tiny else SIZES.get(said.name, FULL)
     if said.repetitions:
@@ -116,7 +119,9 @@ def main() -> int:
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description=__doc__)
     parser.add_argument(
-        "name", choices=BENCHMARKS, help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., short-plans"
+        "name",
+        choices=BENCHMARKS,
+        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., real-repositories CLONE..., short-plans",
     )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")

@@ -36,6 +36,13 @@ INVENTED_FILES = {
 }
 
 
+class _AbsentBot:
+    """Stands in for a bot that offers nothing, so that a repository has no siblings."""
+
+    async def call_if_offered(self, _operation: object, _request: object) -> None:
+        return None
+
+
 def run(size: Size) -> dict[str, Any]:
     if not shutil.which("uv"):
         raise SystemExit("commit-test needs uv on the PATH.")
@@ -71,8 +78,7 @@ def build_tester(folder: Folder, remote: RemoteRepository, profile: AgentLaunchP
     pulls = cast("PullRequestClient", LocalPulls(remote))
     parts = RunnerParts(
         profile=profile,
-        # The runner asks the bot only about git dependencies on the repository's own host.
-        bot=cast("BotConnection", None),
+        bot=cast("BotConnection", _AbsentBot()),
         folder=folder,
         pulls=pulls,
         workspaces=WorkspaceStore(folder.work_folder, pulls, plain_environment()),

@@ -230,3 +230,24 @@ def test_earlier_tests_flags_the_commit_that_changes_an_expected_value(tmp_path:
     arguments = ("earlier-tests", tmp_path, "--test", f"'{sys.executable}' test_tax.py")
     output = subprocess.check_output([sys.executable, "-m", "benchmarks", *arguments], cwd=ROOT)
     assert [row["outcome"] for row in json.loads(output)["commits"]] == ["pass", "fail"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("broken_line", "is_guarded"), [("RATE = 3", True), ("RATE = 1 + 1", False)])
+def test_real_repositories_counts_as_guarded_only_if_the_break_is_stopped(
+    tmp_path: Path, broken_line: str, is_guarded: bool
+) -> None:
+    clone = tmp_path / "shop"
+    patches = tmp_path / "patches"
+    run_git(tmp_path, "init", "--quiet", clone.name)
+    (clone / "tax.py").write_text("RATE = 2\n")
+    (clone / "Makefile").write_text("test:\n\tpython3 -c 'import tax; assert tax.RATE == 2'\n")
+    run_git(clone, "add", "--all")
+    run_git(clone, "commit", "--quiet", "--message=Begin")
+    (patches / clone.name).mkdir(parents=True)
+    for name, line in (("harmless", "RATE = 2  # in percent"), ("break", broken_line)):
+        (clone / "tax.py").write_text(f"{line}\n")
+        (patches / clone.name / f"{name}.patch").write_text(run_git(clone, "diff") + "\n")
+    arguments = ("real-repositories", clone, "--patches", patches)
+    trial = json.loads(subprocess.check_output([sys.executable, "-m", "benchmarks", *arguments], cwd=ROOT))
+    assert (trial["test"], trial["is_guarded"]) == (["make test"], is_guarded)
