@@ -137,14 +137,6 @@ def _create_acp_session(write: Callable[[bytes], None]) -> "AcpSession":
     return AcpSession(write)
 
 
-async def run_setup(job: LaunchJob) -> ProgramEnding:
-    """Run the repository's set-up commands until one fails.
-
-    The ending's kind is ``exited`` if each command succeeded, or if there is none.
-    """
-    return await run_commands(job, "the set-up command", job.setup_commands)
-
-
 async def run_commands(
     job: LaunchJob, name: str, commands: tuple[ProjectCommand, ...], output: SuiteOutput | None = None
 ) -> ProgramEnding:

@@ -13,7 +13,7 @@ import pytest
 
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.suite_command import run_test_command
-from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_setup
+from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_commands
 from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,
@@ -66,6 +66,10 @@ async def test_configured_success_exit_code_counts_unless_the_agent_reports_an_e
 ) -> None:
     job = build_agent_job(tmp_path, command=sh(script), output="claude", success_codes=[2])
     assert (await run_agent(job, "", ProgramProgress())).kind == kind
+
+
+async def run_setup(job):
+    return await run_commands(job, "the set-up command", job.setup_commands)
 
 
 async def run_tests(job):
