@@ -5,6 +5,7 @@ from pathlib import PurePath
 import pytest
 
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
 from bot.toolchains.table import add_link_to_setup, find_pin, get_toolchain
 from bot.toolchains.toolchain import Library, Link, LinkRequest, StandIn
 from tests.toolchains.kits import cargo
@@ -52,6 +53,39 @@ def test_cargo_link_is_refused_if_only_the_library_patches_a_new_dependency():
 
     assert is_refused({"Cargo.toml": cargo.format_manifest("app", "1.0.0", 'lib = "1"')}, library)
     assert not is_refused({"Cargo.toml": cargo.format_manifest("app", "1.0.0", 'lib = "1"', patch)}, library)
+
+
+@pytest.mark.parametrize(
+    ("path", "text", "names"),
+    [
+        ("requirements.txt", f"other==1\n-e {GIT}#egg=Acme_Base\n", ["acme-base"]),
+        ("requirements-dev.txt", f"{GIT}@main\n", ["base"]),
+        ("requirements/all.txt", "base[fast] @ https://files.example.test/base.zip\n", ["base"]),
+        ("pyproject.toml", f'[tool.pdm.dev-dependencies]\ndev = ["base@{GIT}"]', ["base"]),
+        (
+            "pyproject.toml",
+            '[tool.poetry.dependencies]\nbase = { source = "own" }\nother = { version = "1" }',
+            ["base"],
+        ),
+        ("requirements.txt", f"# base @ {GIT}\nbase>=1\n", []),
+        ("examples/requirements.txt", f"base @ {GIT}\n", []),
+    ],
+)
+def test_python_library_redirects_a_package_outside_its_wheel(path, text, names):
+    assert list_redirected_packages(build_files({path: text})) == names
+
+
+def test_uv_searches_the_indexes_in_the_uv_toml_of_a_library():
+    files = build_files({"requirements.txt": "lib==1"})
+    settings = 'index-url = "https://b.example.test"\n[[index]]\nname = "a"\nurl = "https://a.example.test"'
+    library = Library("acme/lib", build_files({"pyproject.toml": '[project]\nname = "lib"', "uv.toml": settings}))
+    request = LinkRequest(
+        PurePath("app"), files, (), [StandIn(find_pin(files, library), library, PurePath("lib"), COMMIT)]
+    )
+
+    options = plan_sources(request, (), uses_uv=True).options
+
+    assert options == ["--index=a=https://a.example.test", "--index=https://b.example.test"]
 
 
 def test_link_gets_the_variables_of_the_install_command():

@@ -27,6 +27,9 @@ LIBRARIES = {
     "member": ("acme-base", '[tool.uv.workspace]\nmembers = ["part"]\n' + SOURCE + "{{ workspace = true }}"),
     "named-index": ("acme-base", INDEX + "explicit = true\n" + SOURCE + '{{ index = "own" }}'),
     "index": ("acme-base", INDEX),
+    "extra-index": ("acme-base", '[tool.uv]\nextra-index-url = ["{index}"]\n'),
+    "override": ("acme-base", '[tool.uv]\noverride-dependencies = ["acme-base @ git+{git}"]\n'),
+    "other-extra": ("acme-base", '[project.optional-dependencies]\ndev = ["acme-base @ {archive}"]\n'),
     "outer-path": ("acme-base", SOURCE + '{{ path = "../absent" }}'),
 }
 """The requirement that the library gains, and the rest of its manifest."""
@@ -84,7 +87,7 @@ def list_cases(kit, names):
 
 @pytest.mark.parametrize(
     ("projects", "name"),
-    list_cases(UvKit, (*FOR_BOTH, *FOR_UV, "index")) + list_cases(PipKit, FOR_BOTH),
+    list_cases(UvKit, (*FOR_BOTH, *FOR_UV, "index", "extra-index")) + list_cases(PipKit, FOR_BOTH),
     indirect=["projects"],
 )
 def test_new_dependency_of_a_library_comes_from_its_source(projects, addresses, name):
@@ -98,7 +101,9 @@ def test_new_dependency_of_a_library_comes_from_its_source(projects, addresses, 
 
 
 @pytest.mark.parametrize(
-    ("projects", "name"), list_cases(UvKit, ["outer-path"]) + list_cases(PipKit, FOR_UV), indirect=["projects"]
+    ("projects", "name"),
+    list_cases(UvKit, ("outer-path", "override")) + list_cases(PipKit, (*FOR_UV, "other-extra")),
+    indirect=["projects"],
 )
 def test_link_fails_if_the_installer_cannot_use_a_source(projects, addresses, name):
     change_library(projects, addresses, *LIBRARIES[name])
@@ -127,6 +132,20 @@ def test_package_that_the_project_has_from_its_own_source_is_kept_or_the_link_fa
 
     with pytest.raises(AssertionError, match="none of them from a registry: acme-base"):
         projects.link(projects.kit.setup)
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit], indirect=True)
+def test_library_may_ask_for_a_newer_commit_of_a_package_that_the_project_has_from_git(projects, addresses):
+    source = LIBRARIES["git-source"][1].format(**addresses)
+    write_files(projects.app, {"pyproject.toml": APP_MANIFEST.replace('"]', '", "acme-base"]') + source})
+    projects.check(("uv", "lock"))
+    write_package(projects.folder / "base", "acme-base", "2.0", code="OWNER = 'newer acme'\n")
+    change_library(projects, addresses, "acme-base @ git+{git}@" + projects.commit(projects.folder / "base"))
+
+    projects.link(projects.kit.setup)
+
+    assert read_owner(projects) == "newer acme"
 
 
 @long

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.link_sources import plan_sources
+from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, StandIn
 
@@ -52,6 +52,7 @@ def plan_python_link(
                 "extras": _list_extras(stand_in, requirements),
                 "version": versions.get(stand_in.pin.package, "0.0.0"),
                 "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
+                "redirected": list_redirected_packages(stand_in.library.files),
             }
             for stand_in in request.stand_ins
         ],

@@ -64,6 +64,8 @@ class Sibling:
     """The version to give it if it takes its version from git tags."""
     has_new_sources: bool
     """Whether uv must read its ``[tool.uv.sources]``, which a wheel lacks."""
+    redirected: list[str]
+    """The packages to which its other settings give a source. The wheel may lack that too."""
 
 
 @dataclass(frozen=True)
@@ -220,6 +222,11 @@ def choose_requirements(wheel: Wheel, extras: set[str]) -> list[str]:
     return [re.sub(r"""extra\s*==\s*["']([^"']*)["']""", decide_extra, line) for line in wheel.requirements]
 
 
+def list_active_requirements(wheel: Wheel, extras: set[str]) -> list[str]:
+    """Return the requirements of ``wheel``, without those of other extras than ``extras``."""
+    return [line for line in choose_requirements(wheel, extras) if "python_version < '0'" not in line]
+
+
 def find_extras(wheels: list[Wheel]) -> dict[str, set[str]]:
     """Return the extras of each sibling that the project, another sibling, or one of its own extras asks for."""
     extras = {wheel.name: set(wheel.sibling.extras) for wheel in wheels}
@@ -227,8 +234,8 @@ def find_extras(wheels: list[Wheel]) -> dict[str, set[str]]:
         asked = {
             (read_name(requirement), read_name(extra))
             for wheel in wheels
-            for requirement in choose_requirements(wheel, extras[wheel.name])
-            if read_name(requirement) in extras and "python_version < '0'" not in requirement
+            for requirement in list_active_requirements(wheel, extras[wheel.name])
+            if read_name(requirement) in extras
             for listed in re.findall(r"^[\w. -]+\[(.*?)\]", requirement)
             for extra in listed.replace(",", " ").split()
         }
@@ -244,11 +251,17 @@ def find_installed_packages() -> dict[str, metadata.Distribution]:
     return {read_name(package.metadata["Name"]): package for package in packages if package.metadata["Name"]}
 
 
-def hold_packages(plan: LinkPlan, wheels: list[Wheel]) -> dict[str, str]:
+def hold_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str]]) -> dict[str, str]:
     """Return by name the constraints that keep a registry's package from replacing one with another source."""
     installed = find_installed_packages()
+    held = set(plan.held)
+    sourced = set(plan.sourced)
+    for wheel in wheels:
+        required = list_active_requirements(wheel, extras[wheel.name])
+        held |= set(map(read_name, required)).intersection(wheel.sibling.redirected)
+        sourced |= {read_name(line) for line in required if has_address(line)}
     # If a sibling gives a package its address, now or in its pinned version, the sibling may also change it.
-    free = {*plan.sourced, *(read_name(line) for wheel in wheels for line in wheel.requirements if has_address(line))}
+    free = set(sourced)
     dependents = [*free, *(wheel.name for wheel in wheels)]
     while dependents:
         package = installed.get(dependents.pop())
@@ -259,7 +272,8 @@ def hold_packages(plan: LinkPlan, wheels: list[Wheel]) -> dict[str, str]:
     from_address = {name for name, package in installed.items() if package.read_text("direct_url.json")}
     return {
         name: f"{name}=={installed[name].version}" if name in installed else f"{name}<0"
-        for name in sorted({*plan.held, *(from_address - free)})
+        for name in sorted((held - sourced) | (from_address - free))
+        if name not in extras
     }
 
 
@@ -300,12 +314,11 @@ def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scr
         if wheel.sibling.has_new_sources:
             command += ["--requirement", str(wheel.source / "pyproject.toml")]
             command += [f"--extra={extra}" for extra in wheel.provided_extras if extra in extras[wheel.name]]
-    held = {name: constraint for name, constraint in hold_packages(plan, wheels).items() if name not in extras}
     for name, package in find_installed_packages().items():
         if name not in extras:
             write_placeholder(name, package)
     try:
-        resolve(plan, command, held, scratch)
+        resolve(plan, command, hold_packages(plan, wheels, extras), scratch)
     finally:
         for marker in list(PACKAGES_FOLDER.glob(f"*.dist-info/{PLACEHOLDER_FILE}")):
             shutil.rmtree(marker.parent)
@@ -336,7 +349,7 @@ def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], sc
     if requirements:
         report = scratch / "report.json"
         command = [*PIP, "install", "--dry-run", "--report", str(report), *options, *requirements]
-        resolve(plan, command, hold_packages(plan, wheels), scratch)
+        resolve(plan, command, hold_packages(plan, wheels, extras), scratch)
         missing = [line for line in read_pip_report(report) if read_name(line) not in extras]
     install = [*PIP, "install", "--no-user", "--no-compile", "--no-deps", "--target", str(PACKAGES_FOLDER), *options]
     run("they cannot be installed", [*install, "--", *(str(wheel.file) for wheel in wheels), *missing])

@@ -1,13 +1,26 @@
-"""Decides how a link of Python packages honours ``[tool.uv.sources]``, of which a wheel has only the names."""
+"""Decides how a link of Python packages honours the sources that a wheel lacks, such as ``[tool.uv.sources]``."""
 
 import posixpath
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import PureWindowsPath
 
-from bot.toolchains.python.requirements import GIT_REF_KEYS, Requirement, normalize_name
+from bot.toolchains.python.requirements import (
+    GIT_REF_KEYS,
+    NAME_PATTERN,
+    Requirement,
+    is_project_manifest,
+    list_requirements,
+    normalize_name,
+)
 from bot.toolchains.toolchain import LinkRequest, ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
+
+_NAME_WITH_ADDRESS = re.compile(
+    rf"""(?:^|["'])[ \t]*({NAME_PATTERN})(?:\[[\w., -]*\])?[ \t]*@[ \t]*[\w+]+:""", re.MULTILINE
+)
+_POETRY_SOURCE_KEYS = {"git", "url", "path", "source"}
 
 
 @dataclass(slots=True)
@@ -50,6 +63,23 @@ def plan_sources(request: LinkRequest, requirements: Iterable[Requirement], *, u
     if uses_uv:
         plan.options += _list_index_options(request)
     return plan
+
+
+def list_redirected_packages(library: ProjectFiles) -> list[str]:
+    """Return the packages that ``library`` gives an address anywhere in its manifests, or a source of Poetry.
+
+    Its wheel may have only their names, as when the address is in ``requirements.txt`` or in an override.
+    """
+    names = set()
+    for path, text in library.texts.items():
+        if is_project_manifest(path):
+            names |= {item.package for item in list_requirements(path, text) if item.address}
+            names |= {normalize_name(name) for name in _NAME_WITH_ADDRESS.findall(text)}
+    of_poetry = as_table(parse_toml(library.texts.get("pyproject.toml", "")), "tool", "poetry", "dependencies")
+    for name, value in of_poetry.items():
+        if any(_POETRY_SOURCE_KEYS.intersection(as_table(source)) for source in as_list(value) or [value]):
+            names.add(normalize_name(name))
+    return sorted(filter(None, names))
 
 
 def _read_settings(files: ProjectFiles) -> Table:
@@ -95,16 +125,22 @@ def _format_constraint(name: str, source: Table) -> str:
     return constraint if address.split() == [address] and constraint.isprintable() else ""
 
 
+def _list_indexes(files: ProjectFiles) -> list[Table]:
+    """Return the indexes in which uv searches all packages of a project, in its order."""
+    settings = parse_toml(files.texts["uv.toml"]) if "uv.toml" in files.texts else _read_settings(files)
+    indexes = (
+        *map(as_table, as_list(settings.get("index"))),
+        *({"url": address} for address in as_list(settings.get("extra-index-url"))),
+        {"url": settings.get("index-url"), "default": True},
+    )
+    return [index for index in indexes if "://" in get_text(index, "url") and not index.get("explicit")]
+
+
 def _list_index_options(request: LinkRequest) -> list[str]:
     """Return the options with which uv searches the siblings' own indexes, after those of the project."""
-
-    def list_indexes(files: ProjectFiles) -> list[Table]:
-        indexes = map(as_table, as_list(_read_settings(files).get("index")))
-        return [index for index in indexes if "://" in get_text(index, "url") and not index.get("explicit")]
-
-    own = list_indexes(request.files)
+    own = _list_indexes(request.files)
     addresses = {get_text(index, "url") for index in own}
-    of_siblings = [index for stand_in in request.stand_ins for index in list_indexes(stand_in.library.files)]
+    of_siblings = [index for stand_in in request.stand_ins for index in _list_indexes(stand_in.library.files)]
     added = [index for index in of_siblings if get_text(index, "url") not in addresses]
     if not added:
         return []

@@ -33,6 +33,7 @@ from bot.toolchains.python.requirements import (
     get_exact_version,
     get_program_name,
     get_repository,
+    is_project_manifest,
     list_requirements,
     move_requirements,
     normalize_name,
@@ -47,12 +48,6 @@ from bot.vocabulary import PinKind
 _PYTHON_PROGRAMS = ("python3", "python", "py")
 """The names under which Python may be installed."""
 _USUAL_PYTHON = "python" if WINDOWS else "python3"
-_PROJECT_MANIFEST = re.compile(
-    r"pyproject\.toml|setup\.(?:py|cfg)|requirements/\w[\w.-]*\.(?:txt|in)"
-    r"|(?:tests?/)?(?:\w[\w.-]*)?(?:requirements|constraints)[\w.-]*\.(?:txt|in)",
-    re.ASCII,
-)
-"""The manifests of the project in the root. Each such path is safe as an argument."""
 _OTHER_LOCK_FILES = ("poetry.lock", "pdm.lock", "Pipfile.lock")
 """The lock files that a moved pin would leave outdated."""
 
@@ -163,7 +158,7 @@ def _parse_pyproject(files: ProjectFiles) -> object:
 
 def _read_requirements(files: ProjectFiles) -> dict[str, list[Requirement]]:
     """Return the requirements of each manifest of the project in the root."""
-    paths = filter(_PROJECT_MANIFEST.fullmatch, sorted(files.texts))
+    paths = filter(is_project_manifest, sorted(files.texts))
     return {path: list_requirements(path, files.texts[path]) for path in paths}
 
 

@@ -33,6 +33,11 @@ _TOML_REQUIREMENT_LISTS = (
     ("tool", "uv", "constraint-dependencies"),
     ("tool", "uv", "override-dependencies"),
 )
+_PROJECT_MANIFEST = re.compile(
+    r"pyproject\.toml|setup\.(?:py|cfg)|requirements/\w[\w.-]*\.(?:txt|in)"
+    r"|(?:tests?/)?(?:\w[\w.-]*)?(?:requirements|constraints)[\w.-]*\.(?:txt|in)",
+    re.ASCII,
+)
 GIT_REF_KEYS = ("rev", "tag", "branch")
 """The keys with which a git source of uv says which commit it wants."""
 
@@ -68,6 +73,11 @@ class Requirement:
 def normalize_name(name: str) -> str:
     """Return the form in which names of packages are compared, or "" if ``name`` is no such name."""
     return re.sub(r"[-_.]+", "-", name).lower() if re.fullmatch(NAME_PATTERN, name) else ""
+
+
+def is_project_manifest(path: str) -> bool:
+    """Return whether ``path`` is a manifest of the project in the root. Each such path is safe as an argument."""
+    return _PROJECT_MANIFEST.fullmatch(path) is not None
 
 
 def get_program_name(command: Sequence[str]) -> str:
