@@ -31,6 +31,7 @@ def is_refused(app, library):
         ({"dependencies": {"base": "workspace:*"}}, True),
         (BY_RANGE | {"workspaces": ["packages/*"]}, True),
         (BY_RANGE | {"overrides": {"base@1": GIT}}, True),
+        (BY_RANGE | {"resolutions": {"**/base": GIT}}, True),
         (BY_RANGE | {"pnpm": {"overrides": {"base": "link:../base"}}}, True),
         ({"peerDependencies": {"base": "*"}, "devDependencies": {"base": GIT}}, True),
         (BY_RANGE, False),

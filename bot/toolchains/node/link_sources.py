@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from bot.toolchains.node.package_json import read_manifest, read_members
+from bot.toolchains.node.package_json import read_manifest, read_members, read_workspace_members
 from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_yaml
@@ -35,9 +35,8 @@ def list_redirected_packages(library: ProjectFiles) -> set[str]:
     """Return the packages that ``library`` takes from another place than a registry, but only when it is developed."""
     manifest = read_manifest(library)
     settings = parse_yaml(library.texts.get("pnpm-workspace.yaml", ""))
-    workspaces = manifest.get("workspaces")
-    patterns = [*as_list(as_table(workspaces).get("packages", workspaces)), *as_list(settings.get("packages"))]
-    names = {get_text(member, "name") for member in read_members(library, patterns).values()}
+    members = read_workspace_members(library) | read_members(library, settings.get("packages"))
+    names = {get_text(member, "name") for member in members.values()}
     tables = (
         *(as_table(manifest, key) for key in ("dependencies", "devDependencies", "overrides", "resolutions")),
         as_table(manifest, "pnpm", "overrides"),
@@ -47,5 +46,7 @@ def list_redirected_packages(library: ProjectFiles) -> set[str]:
         for key, value in table.items():
             specifier = value if isinstance(value, str) else get_text(as_table(value), ".")
             if not is_range(specifier) and not specifier.startswith(("$", "catalog:")):
-                names.add(key[:1] + key[1:].partition("@")[0])  # An override's key may end with a range.
+                # An override's key may begin with yarn's wildcard, and end with a range.
+                selector = key.removeprefix("**/")
+                names.add(selector[:1] + selector[1:].partition("@")[0])
     return names
