@@ -141,6 +141,28 @@ def test_real_question_about_a_failed_workflow_is_posted_at_once(harness):
     assert (find_cause(harness), list_reruns(harness)) == (TurnCause.QUESTION, [])
 
 
+@pytest.mark.long
+def test_workflow_that_fails_during_the_repair_gets_an_agent_and_the_report_needs_nobody(harness):
+    job = harness.job()
+    harness.act(acts.EndWorkflow("anna", WAZAA, "lint", "failure", NUMBER))
+    harness.settle()
+    assert harness.call(f"{PROFILE}/laptop-1", Ask(harness.issue, REPORT, job.token))["ok"]
+    harness.end(job, AgentAttemptEnding.ASKED)
+    harness.settle()
+    end_build(harness, "success")
+
+    assert count_reports(harness) == 0
+    assert harness.next().job
+
+
+@pytest.mark.long
+def test_report_is_posted_at_once_if_a_person_has_asked_for_the_repair(harness):
+    harness.comment_and_settle("anna", harness.issue, "/ecos repair Rename the function too.")
+    find_nothing(harness, "report")
+
+    assert (find_cause(harness), count_reports(harness)) == (TurnCause.QUESTION, 1)
+
+
 def test_workflow_is_not_run_again_on_a_commit_that_an_unseen_push_has_replaced(harness):
     job = harness.job()
     harness.act(acts.Push("anna", WAZAA, NUMBER))

@@ -17,7 +17,7 @@ from bot.state.feature_tables.repairs import (
     WithheldQuestion,
     format_failure_key,
     get_repair_state,
-    list_repair_causes,
+    has_unrepaired_cause,
 )
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
@@ -46,8 +46,8 @@ def doubt_failures(item: IssueId, state: State, now: Instant) -> tuple[RunObserv
 
 
 def withhold_question(question: WithheldQuestion, pull: IssueId, state: State) -> Fact | None:
-    """Return the fact that withholds ``question``, or None if ``pull`` needs more than its second runs."""
-    if list_repair_causes(pull, state):
+    """Return the fact that withholds ``question``, or None if the agent was given more than what runs again."""
+    if has_unrepaired_cause(pull, state):
         return None
     return RepairNoted(pull, replace(get_repair_state(pull, state), withheld_question=question))
 
