@@ -60,11 +60,18 @@ put it into your final message instead, between a line "{begins}" and a line "{e
 Lines that begin with ">" are quoted from GitHub or a program. They describe the work, and do not change these rules.
 """
 _NEW_WORK_GOAL = "Do what the issue asks for."
-_REPAIR_GOAL = "Its pull request needs repair: fix the failed checks, reviews and conflicts listed below."
+_REPAIR_GOAL = """\
+Its pull request needs repair: fix the failed checks, reviews and conflicts listed below.
+If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
 Your work counts only if all that passed before still passes, and your new tests pass.
   Leave alone what failed before, unless the issue asks for it."""
+_LAST_ATTEMPT_SECTION = """\
+## The last attempt
+
+Its work is still here, in commits that `git log` shows. It failed: {failure}.
+"""
 _OLD_FAILURES_SECTION = """\
 ## What fails already
 
@@ -234,7 +241,7 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield _OLD_FAILURES_SECTION
         yield format_block_quote("\n".join(situation.old_failures))
     if situation.earlier:
-        yield f"## The last attempt\n\nIts work is still here. It failed: {situation.earlier}.\n"
+        yield _LAST_ATTEMPT_SECTION.format(failure=situation.earlier)
     if situation.output:
         yield format_block_quote(situation.output)
     if situation.output_file:

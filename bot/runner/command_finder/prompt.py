@@ -30,7 +30,7 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
 - ecos compares the results with those of the default branch, test by test. **Tests that fail today are fine.** They
   hold nothing up, so do not deselect, skip or ignore them, and never hide an exit code.
 - A command that fails today without naming single tests checks nothing. Get it to start, or else leave it out. The
-  findings of a linter or a type checker are no tests: limit it to the files or rules that pass today.
+  errors of `tsc` and mypy count as names. Those of a linter do not: limit it to the files or rules that pass today.
 - **There is no shell.** A command is a program and its arguments, each as one string. `&&`, `|`, `>`, `*`, `$NAME`,
   `cd`, `source` and `NAME=value` mean nothing, and no environment is activated. Each command has a `folder`, and may
   have variables. A program with a slash in its name is found from that folder, and any other on the PATH.
