@@ -26,7 +26,7 @@ from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SetUpFailure, SuiteRun
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
 from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures, list_names
-from bot.toolchains.suites.conventions import RunCounts, RunReport
+from bot.toolchains.suites.conventions import RunReport
 
 
 @dataclass(frozen=True, slots=True)
@@ -217,7 +217,7 @@ class WorkTester:
         workspace = extra_runs.workspace
         if not self._parts.profile.test_commands_for(job.repository):
             return None
-        report = run.report_without_failed if run.commands else RunReport(RunCounts())
+        report = run.report_without_failed
         if extra_runs.target.commit != workspace.commit:
             return await WorkChecker(job, extra_runs, extra_runs.target.commit, run, report).check()
         # No commit was built, since GitHub has the work already.

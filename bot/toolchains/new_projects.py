@@ -12,6 +12,8 @@ from bot.toolchains.toolchain import ProjectFiles
 
 def is_for_new_project(command: ProjectCommand, base: ProjectFiles, work: ProjectFiles) -> bool:
     """Return whether ``command``, which fails on ``base``, starts from something that only ``work`` has."""
+    if _has_folder(work, command.folder) and not _has_folder(base, command.folder):
+        return True
     if _has_manifest(work, command.folder) and not _has_manifest(base, command.folder):
         return True
     program = name_program(command.words[0])
@@ -27,6 +29,10 @@ def is_for_new_project(command: ProjectCommand, base: ProjectFiles, work: Projec
         if isinstance(step, UsedFiles) and step.role in (FileRole.COMMAND, FileRole.UNTOLD)
     )
     return any(path in work.paths and path not in base.paths for path in started_files)
+
+
+def _has_folder(files: ProjectFiles, folder: str) -> bool:
+    return any(path.startswith(f"{folder}/") for path in files.paths)
 
 
 def _has_manifest(files: ProjectFiles, folder: str) -> bool:

@@ -145,10 +145,6 @@ class CommitTester:
         runs = []
         for command in commands:
             label = job.format_for_people(command)
-            # It may be meant for a project that another branch adds. But a folder that the work removed is missed.
-            if not (job.workspace / command.folder).is_dir() and not await self._has_base_folder(target, command):
-                add_to_log(self.log, f"=== {label} is left out, since neither this commit nor its base has that folder")
-                continue
             ended = await run_test_command(job, command)
             run = CommandRun(
                 command,
@@ -166,10 +162,6 @@ class CommitTester:
                 )
             runs.append(run)
         return SuiteRun(tuple(runs))
-
-    async def _has_base_folder(self, target: CheckoutTarget, command: ProjectCommand) -> bool:
-        git = self._get_clone(target).git
-        return bool(await git("--literal-pathspecs", "ls-tree", "-d", target.base.commit, "--", command.folder))
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
         commands = self.parts.profile.test_commands_for(target.base.repository) if self.with_tests else ()

@@ -74,7 +74,7 @@ class SuiteRun:
     """The result of the set-up and of all test commands."""
 
     commands: tuple[CommandRun, ...] = ()
-    """A command whose project is missing has no result. After a failed set-up, none has."""
+    """It is empty after a failed set-up."""
     set_up_failure: SetUpFailure | None = None
     unsteady: tuple[str, ...] = ()
     """The tests, or the commands that name none, which failed in one of two tries."""

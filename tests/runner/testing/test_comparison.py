@@ -136,6 +136,7 @@ def test_failed_set_up_of_the_second_try_excuses_no_failure_of_the_first():
         ("npm test", "", "README.md", "package.json", True),
         ("npm ci", "", "pyproject.toml", "package.json", True),
         ("npm test", "web", "package.json", "web/package.json", True),
+        ("node --test", "web", "package.json", "web/a.test.js", True),
         ("make test", "", "package.json", "Makefile", True),
         ("sh ci/test.sh", "", "package.json", "ci/test.sh", True),
         ("npm run lint", "", "package.json", "web/package.json", False),

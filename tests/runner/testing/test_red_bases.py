@@ -136,12 +136,13 @@ async def test_step_that_an_old_failure_keeps_from_running_is_named_as_not_check
 
 
 @long
-async def test_project_that_the_base_lacks_must_pass_and_one_that_both_lack_is_left_out(machine):
+async def test_project_that_the_base_lacks_must_pass_and_one_that_both_lack_checks_nothing(machine):
     machine.configure(setup=(ProjectCommand(("false",), "gone"),))
     commands = [ProjectCommand(("sh", "test.sh"), "web"), ProjectCommand(("false",), "gone")]
     add_project = 'mkdir -p web; echo "test $ECOS_ATTEMPT = 2" > web/test.sh'
 
     assert await machine.run_once(add_project, commands) == ["tests-failed", "pull-request"]
+    assert read_last_proof(machine).comparison.unchecked_commands == ("false (in gone)",)
 
 
 @long
