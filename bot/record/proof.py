@@ -92,6 +92,8 @@ class BaseComparison:
     """The tests, or the commands that name none, that failed once and passed once."""
     unchecked_commands: tuple[str, ...] = ()
     """The commands that fail, and have checked nothing, since their failure cannot be compared with the base's."""
+    failed_commands: tuple[str, ...] = ()
+    """All commands that fail: those with old failures, and the unchecked ones."""
 
 
 class CriterionStatus(StrEnum):

@@ -11,7 +11,7 @@ from dataclasses import astuple, dataclass
 from bot.errors import Outage
 from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
-from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, list_checking_commands
+from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, split_checking_commands
 from bot.features.runs.verdicts.wording import (
     WordedVerdict,
     word_review,
@@ -301,6 +301,8 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
     caveat = word_test_caveat(commits, language)
     passed = texts.tests_passed_but(commit=report.commit[:7], caveat=caveat) if caveat else texts.tests_passed()
+    passing, with_old_failures = split_checking_commands(report.tests, commits[-1])
+    excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
     return _join_blocks(
         render_report_marker(job, report),
@@ -308,7 +310,8 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
         _render_quote(texts.decisions(), decisions, length),
         _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
-        _render_code_list(passed, list_checking_commands(report.tests, commits[-1]), length),
+        _render_code_list(passed, passing, length),
+        _render_code_list(excused, with_old_failures, length // 2),
         _render_code_list(texts.tests_unchecked(), commits[-1].comparison.unchecked_commands, length // 4),
         "" if report.tests else texts.no_tests(),
         render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),

@@ -243,6 +243,7 @@ def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseC
         mended_count=len(mended),
         unsteady=judgement.run.unsteady[:MAX_PROOF_ROWS],
         unchecked_commands=judgement.unchecked_commands,
+        failed_commands=tuple(run.label for run in judgement.run.failed_commands[:MAX_PROOF_ROWS]),
     )
     return None if summary == BaseComparison() else summary
 

@@ -51,11 +51,11 @@ class Night(PlanHarness):
         self.description = ""
         self.path = f"/review/gerivdb/{self.plan.replace('#', '/')}"
 
-    def push(self, proof, *, summary="", dies=False):
+    def push(self, proof, *, summary="", dies=False, tests=("make",)):
         job = self.job()
         self.pull = self.join(job, reports=False)
         commit = self.world.store.issues[self.get_item_id(self.pull)].branch.head
-        work = runs.PushedWork(branch=job.joint.branch, commit=commit, summary=summary, tests=("make",), proof=proof)
+        work = runs.PushedWork(branch=job.joint.branch, commit=commit, summary=summary, tests=tests, proof=proof)
         if dies:
             self.ask(runs.Beat(PROFILE, job.token, pushing=work))
             self.end(job, AgentAttemptEnding.PUSH_FAILED)
@@ -63,7 +63,7 @@ class Night(PlanHarness):
             self.end(
                 job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.get_item_id(self.pull).number, delivered=work
             )
-        report = Report(profile=PROFILE, summary=summary, tests=["make"], commit=commit, proof=proof)
+        report = Report(profile=PROFILE, summary=summary, tests=[*tests], commit=commit, proof=proof)
         self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
         self.settle()
         return commit
@@ -138,6 +138,24 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
     assert night.list_verdicts() == ["not checked"]
     assert night.read_review().pull_requests[0].issues[0].deliveries[-1].tests_passed == []
     assert "Not checked: `make`" in night.description
+
+
+def test_only_the_command_with_old_failures_is_qualified_and_a_caveat_of_the_run_stands_once(capsys):
+    night = Night()
+    comparison = BaseComparison(("test_vat",), 1, unchecked_commands=("lint",), failed_commands=("pytest", "lint"))
+    night.push(replace(SOUND, comparison=comparison), tests=("mypy", "pytest", "lint", "tsc"))
+
+    capsys.readouterr()
+    show_review(to_plain(night.read_review()))
+    printed = capsys.readouterr().out
+    page = Visitor(night, "anna").html(night.path)
+    assert re.findall("Test passed: (.*)", printed) == ["mypy", "tsc"]
+    assert "No new failure: pytest (passed apart from tests that fail on the base too)" in printed
+    for shown in (page, night.description):
+        passed, _, excused = shown.partition("command passed")[2].partition("apart from tests that fail on the base")
+        assert ("mypy" in passed, "pytest" in passed, "pytest" in excused) == (True, False, True)
+    for shown in (printed, page, night.description):
+        assert shown.count("another command checked nothing") == 1
 
 
 def test_terminal_names_a_command_that_will_check_nothing_in_the_merge(capsys):

@@ -188,14 +188,26 @@ def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:
         yield "      The agent says:"
     for line in delivery.agent_summary.splitlines():
         yield f"      > {line}"
-    caveat = f" ({delivery.tests_caveat})" if delivery.tests_caveat else ""
-    for command in delivery.tests_passed:
-        yield f"      Test passed: {command}{caveat}"
+    yield from _describe_test_commands(delivery)
     if delivery.tested:
         yield from _describe_test_conditions(delivery.tested)
     yield from format_remarks(delivery.remarks, indent=6)
     if delivery.proof and (review := delivery.proof.review):
         yield f"      {format_review_cost(review.seconds, review.dollars)}"
+
+
+def _describe_test_commands(delivery: DeliveryReview) -> list[str]:
+    """Return a line for each command that has checked something. What holds for the whole run is said once."""
+    lines = [f"      Test passed: {command}" for command in delivery.tests_passed]
+    lines += (
+        f"      No new failure: {command} (passed apart from tests that fail on the base too)"
+        for command in delivery.tests_with_old_failures
+    )
+    if not (lines and delivery.tests_caveat):
+        return lines
+    if len(lines) == 1 and delivery.tests_passed:
+        return [f"{lines[0]} ({delivery.tests_caveat})"]
+    return [*lines, f"      {delivery.tests_caveat.capitalize()}."]
 
 
 def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:

@@ -12,7 +12,7 @@ from bot.features.checks.review_data import (
     VerdictRow,
 )
 from bot.features.claims.full_texts import read_full_text
-from bot.features.runs.verdicts.rule import JudgedCommit, add_commit, judge_issue, list_checking_commands
+from bot.features.runs.verdicts.rule import JudgedCommit, add_commit, judge_issue, split_checking_commands
 from bot.features.runs.verdicts.stored import list_judged_commits, read_judged_commit
 from bot.features.runs.verdicts.wording import (
     WordedVerdict,
@@ -70,11 +70,13 @@ def _describe_delivery(
     """Describe ``delivery``, which is the last of ``commits``."""
     report = read_agent_report(read_text(delivery.summary, audience))
     judged = commits[-1]
+    passed, with_old_failures = split_checking_commands(read_text(delivery.tests, audience).splitlines(), judged)
     return DeliveryReview(
         commit=delivery.commit,
         agent_summary=report.summary,
         agent_decisions=list(report.decisions),
-        tests_passed=list_checking_commands(read_text(delivery.tests, audience).splitlines(), judged),
+        tests_passed=passed,
+        tests_with_old_failures=with_old_failures,
         tests_caveat=word_test_caveat(commits, language),
         tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
         repair=delivery.is_repair,

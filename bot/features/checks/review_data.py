@@ -47,9 +47,11 @@ class DeliveryReview:
     agent_summary: str
     agent_decisions: list[str]
     tests_passed: list[str]
-    """The test commands that succeeded, or had only the failures of the base."""
+    """The test commands that succeeded."""
+    tests_with_old_failures: list[str]
+    """The test commands in which only tests failed that fail on the base too."""
     tests_caveat: str
-    """Why their success deserves no plain green mark, or empty if it does."""
+    """Why the run as a whole deserves no plain green mark, or empty if it does."""
     tested: PassConditions | None
     repair: bool
     broke_off: bool

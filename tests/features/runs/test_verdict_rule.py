@@ -9,9 +9,9 @@ from bot.features.runs.verdicts.rule import (
     VerdictReason,
     add_commit,
     judge_issue,
-    list_checking_commands,
+    split_checking_commands,
 )
-from bot.features.runs.verdicts.wording import word_test_caveat, word_verdict
+from bot.features.runs.verdicts.wording import word_verdict
 from bot.frozen import replace
 from bot.record.codec import encode_document
 from bot.record.proof import (
@@ -116,13 +116,13 @@ def test_each_cause_has_its_own_sentence_in_each_language():
 def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
     for work, is_green in ((compared(), True), (compared(old_failures=("test_vat",)), False)):
         assert (claim in word_verdict(judge_issue([work]), language).reasons[0].words) == is_green
-        assert (word_test_caveat([work], language) == "") == is_green
+        assert split_checking_commands(["make"], work) == ((["make"], []) if is_green else ([], ["make"]))
 
 
 def test_unchecked_command_is_not_among_those_that_passed_even_if_its_name_was_cut():
     work = compared(unchecked_commands=("make lint", "npm run ty…", "x" * 550))
     commands = ["make", "make lint", "make lint (in web)", "npm run types", "x" * 500]
-    assert list_checking_commands(commands, work) == ["make", "make lint (in web)"]
+    assert split_checking_commands(commands, work) == (["make", "make lint (in web)"], [])
 
 
 def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():

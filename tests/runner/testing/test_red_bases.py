@@ -43,6 +43,7 @@ async def test_old_failure_holds_nothing_up_and_excuses_no_new_one(machine, tmp_
 
     proof = read_last_proof(machine)
     assert (shorten(proof.comparison.old_failures), proof.ignores_failures) == (["test_tax"], False)
+    assert proof.comparison.failed_commands == (f"sh -c {shlex.quote(UNITTEST)}",)
     old, _, last = (tmp_path / "prompt").read_text().partition("## What fails already")[2].partition("## The last")
     assert "test_tax" in old
     assert "test_price" in last.partition("ends with:")[0]

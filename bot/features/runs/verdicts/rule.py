@@ -179,17 +179,26 @@ def list_test_reasons(commits: Sequence[JudgedCommit]) -> list[VerdictReason]:
     return reasons
 
 
-def list_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> list[str]:
-    """Return the test ``commands`` of ``commit`` without those that have checked nothing."""
+def split_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> tuple[list[str], list[str]]:
+    """Return those test ``commands`` of ``commit`` that passed, and those that had only old failures.
 
-    def is_same_command(command: str, unchecked: str) -> bool:
-        # Each list cuts a long command in its own way.
-        if unchecked.endswith("…") and command.startswith(unchecked[:-1]):
-            return True
-        return command[:MAX_COMMAND_CHARS] == unchecked[:MAX_COMMAND_CHARS]
+    A command that has checked nothing is in neither list.
+    """
+    comparison = commit.comparison
+    checking = [command for command in commands if not _is_among(command, comparison.unchecked_commands)]
+    failed = [command for command in checking if _is_among(command, comparison.failed_commands)]
+    if comparison.old_failures and not failed:
+        return [], checking  # The proof does not say which command has them.
+    return [command for command in checking if command not in failed], failed
 
-    unchecked_commands = commit.comparison.unchecked_commands
-    return [command for command in commands if not any(is_same_command(command, other) for other in unchecked_commands)]
+
+def _is_among(command: str, others: Sequence[str]) -> bool:
+    # Each list cuts a long command in its own way.
+    return any(
+        command[:MAX_COMMAND_CHARS] == other[:MAX_COMMAND_CHARS]
+        or (other.endswith("…") and command.startswith(other[:-1]))
+        for other in others
+    )
 
 
 def list_answers(review: ModelReview, status: CriterionStatus) -> list[CriterionAnswer]:

@@ -68,12 +68,9 @@ def word_verdict(verdict: IssueVerdict, language: Language) -> WordedVerdict:
 
 
 def word_test_caveat(commits: Sequence[JudgedCommit], language: Language) -> str:
-    """Return the few words that qualify "passed" for the last of ``commits``. A green mark needs none."""
+    """Return the few words that qualify the whole run of the last of ``commits``. A green mark needs none."""
     causes = sorted((reason.cause for reason in list_test_reasons(commits)), key=lambda cause: cause.verdict.rank)
-    shown = causes[:1]
-    if commits[-1].comparison.old_failures:
-        shown.insert(0, VerdictCause.OLD_FAILURES)
-    return ", ".join(str(TEXTS[language].test_caveat(cause=cause.value)) for cause in shown)
+    return str(TEXTS[language].test_caveat(cause=causes[0].value)) if causes else ""
 
 
 def word_unshown_names(remark: Remark, shown_count: int, language: Language) -> str:
