@@ -21,7 +21,7 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
     """Yield what applies to the agents' work and what would stop it, and wait for the tests of the bases."""
     with closing(PreflightClient(environment)) as client:
         preflight = client.check_work(PreflightRequest(test_bases=test_bases))
-        yield from (report_ok("agents", line) for line in describe_settings(preflight))
+        yield from (report_ok("agents", line) for text in describe_settings(preflight) for line in text.splitlines())
         for finding in preflight.findings:
             if finding.problem is not Problem.PAUSED:  # `check_pauses` says more.
                 yield report_preflight_finding(finding)

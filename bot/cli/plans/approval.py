@@ -1,6 +1,6 @@
 """Surrounds ``ecos approve`` for a split: shows the preflight, and stores whether the plan runs together."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass
 
@@ -59,7 +59,7 @@ def approve_draft(
     words: Sequence[str],
     together: bool | None,
 ) -> int:
-    """Approve the draft that ``words`` name, and return the exit code, which no finding changes."""
+    """Approve the draft that ``words`` name, and return the exit code. No finding stops a script."""
     if not isinstance(parse_command_words(environment, ("approve", *words)), Approve):
         return send_approval(environment, words)  # Its answer names the wrong word.
     split = _find_split(environment, words)
@@ -82,19 +82,32 @@ def approve_draft(
         request = PreflightRequest(split.plan, test_bases=is_person)
         preflight = client.check_work(request) if shows_checks else Preflight()
         _show_preflight(preflight)
-        if together is None and is_person and split.preselected is not None:
-            _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
-            together = click.confirm("Run its issues together?", split.preselected, err=True)
-        if together is not None:
-            # First, since a runner may take the issues as soon as they are filed.
-            call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
-        exit_code = send_approval(environment, [split.draft])
-        if exit_code == 0 and any(test.is_running for test in preflight.base_tests):
-            with suppress(KeyboardInterrupt):
-                _print_line("Waiting for the tests. Ctrl-C ends the waiting, and the approval stays.")
-                for test in client.wait_for_base_tests(preflight):
-                    _show_base_test(test)
-    return exit_code
+        if is_person:
+            confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight))
+    if together is None and is_person and split.preselected is not None:
+        _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
+        together = click.confirm("Run its issues together?", split.preselected, err=True)
+    if together is not None:
+        # First, since a runner may take the issues as soon as they are filed.
+        call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
+    return send_approval(environment, [split.draft])
+
+
+def confirm_base_tests(tests: Sequence[BaseTest], coming_results: Iterable[BaseTest]) -> None:
+    """Wait for those of ``tests`` that run, and ask if a result is bad or missing. Raises UserMistake after a no."""
+    newest = {(test.profile, test.repository): test for test in tests}
+    if any(test.is_running for test in tests):
+        with suppress(KeyboardInterrupt):
+            _print_line("Waiting for the tests, before anything is approved. Ctrl-C skips the wait.")
+            for test in coming_results:
+                newest[test.profile, test.repository] = test
+                _show_base_test(test)
+    has_problem = any(test.has_problem for test in newest.values())
+    # Ctrl-C alone must not approve, since the person may have meant to stop.
+    is_skipped = any(test.is_running for test in newest.values())
+    question = "Approve all the same?" if has_problem else "\nApprove without the results?"
+    if (has_problem or is_skipped) and not click.confirm(question, default=not has_problem, err=True):
+        raise UserMistake("Nothing was approved. The proposal stays open for another `ecos approve`.")
 
 
 def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _ProposedSplit | None:

@@ -15,12 +15,11 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.recorded_profiles import load_local_profile
+from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration, Instant
 
-RESULT_LIFETIME = Duration(12 * 3_600_000)
-"""How long a result counts. The machine and the dependencies change without a commit."""
 WATCH_INTERVAL_SECONDS = 3
 """How often the profile of a test with a problem is read again."""
 LOOKS_PER_FETCH = 10
@@ -39,7 +38,7 @@ class _TestedBase:
 
     @property
     def is_recent(self) -> bool:
-        return self.test.is_running or wall_clock() < self.started_at + RESULT_LIFETIME
+        return self.test.is_running or wall_clock() < self.started_at + Duration(RESULT_LIFETIME_SECONDS * 1000)
 
     def is_for_profile(self, profile: AgentLaunchProfile) -> bool:
         """Return whether ``profile`` would run the same. What is accepted for other repositories does not matter."""
@@ -67,14 +66,14 @@ class BaseTester:
         self._tested.pop((profile, repository), None)
 
     def start_test(self, profile: AgentLaunchProfile, folder: Folder, base: BaseCommit) -> None:
-        """Start to test ``base``, unless the same test is running or lets the work go on.
+        """Start to test ``base``, unless the same test is running, or could be compared in each command.
 
         Any other is tried again, since the person may have mended the machine. Its result stays known meanwhile.
         """
         test = BaseTest(profile.name, base.repository, base.branch)
         earlier = self._tested.get((profile.name, base.repository))
         if earlier and earlier.is_recent and earlier.base == base and earlier.is_for_profile(profile):
-            if earlier.test.is_running or earlier.test.can_be_compared:
+            if earlier.test.is_running or (earlier.test.can_be_compared and not earlier.test.unchecked_commands):
                 return
             test = earlier.test
         tested = _TestedBase(profile, folder, base, replace(test, is_running=True))

@@ -38,7 +38,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> Propose
 
 def _build_offer(terminal: Terminal, proposals: ProposedTests) -> CommandOffer:
     commands = {
-        name: "; ".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
+        name: "\n".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())
     }
     return CommandOffer(

@@ -135,7 +135,7 @@ class CommandOffer:
     """The test commands that ecos proposes for repositories that have none."""
 
     commands: dict[str, str]
-    """The set-up and the tests of each repository, as one line."""
+    """The set-up and the tests of each repository, with one command on each line."""
     unfitting: tuple[str, ...]
     """The repositories for which ecos knows no command."""
     file: str
@@ -168,6 +168,10 @@ class CommandResult:
     failed_count: int = 0
     output: str = ""
     """How a failing command has ended, and the last lines that it wrote."""
+    ending: str = ""
+    """The words that say how a failing command has ended."""
+    first_failures: tuple[str, ...] = ()
+    """The names of the first few tests that fail."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,10 +191,19 @@ class BaseTest:
     commands: tuple[CommandResult, ...] = ()
     can_be_compared: bool = False
     """Whether work can be held against this run. Its failures then hold nothing up."""
+    uncovered_folders: tuple[str, ...] = ()
+    """The folders of the projects that no test command covers. The root's is ``.``."""
+
+    @property
+    def unchecked_commands(self) -> list[CommandResult]:
+        """The commands that fail without naming a test, so that they will check no work."""
+        return [result for result in self.commands if result.outcome is CommandOutcome.CHECKS_NOTHING]
 
     @property
     def has_problem(self) -> bool:
-        return self.outcome in ("not-run", "no-test") or (self.outcome == "failed" and not self.can_be_compared)
+        if self.outcome == "failed":
+            return not self.can_be_compared or bool(self.unchecked_commands)
+        return self.outcome in ("not-run", "no-test")
 
 
 @dataclass(frozen=True, slots=True)

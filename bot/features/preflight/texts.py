@@ -7,6 +7,7 @@ from bot.features.preflight.report import (
     CommandResult,
     CommandSearch,
     PlannedAgent,
+    PlannedCommands,
     Preflight,
     PreflightFinding,
     Problem,
@@ -16,6 +17,7 @@ from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
 TEXTS = MessageTemplates(__file__)
+SHOWN_FOLDERS = 5
 
 
 def _render(macro: str, language: Language, **values: str) -> str:
@@ -47,7 +49,10 @@ def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None
     if offer is None or finding.problem is not Problem.NO_TESTS:
         return None
     if name in offer.commands:
-        return _render("offered_tests", language, repository=name, command=offer.commands[name])
+        first, *others = (f"`{command}`" for command in offer.commands[name].splitlines())
+        if others:
+            return "\n".join((_render("offered_list", language, repository=name), first, *others))
+        return _render("offered_tests", language, repository=name, command=first)
     if name in offer.unfitting:
         return _render("no_fitting_tests", language, repository=name)
     return None
@@ -55,15 +60,25 @@ def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None
 
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a default branch has ended, or that it has not."""
-    return _render(
+    outcome: str = test.outcome or ""
+    detail = test.detail
+    if outcome == "failed" and test.can_be_compared:
+        outcome = "checks-nothing" if test.unchecked_commands else "old-failures"
+        detail = ", ".join(f"`{result.command}` ({result.ending})" for result in test.unchecked_commands)
+    sentence = _render(
         "base_test",
         language,
-        outcome="old-failures" if test.outcome == "failed" and test.can_be_compared else test.outcome or "",
+        outcome=outcome,
         repository=test.repository,
         branch=test.branch,
-        detail=test.detail,
+        detail=detail,
         log=test.log,
     )
+    if not (test.uncovered_folders and test.can_be_compared):
+        return sentence
+    folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
+    folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
+    return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
 
 
 def describe_command_outcome(result: CommandResult, language: Language = Language.ENGLISH) -> str:
@@ -96,7 +111,7 @@ def describe_search(search: CommandSearch, language: Language = Language.ENGLISH
 
 
 def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
-    """Return a line for each agent with its limits, and for each repository whose commands have no results yet."""
+    """Return a text for each agent with its limits, and for each repository whose commands have no results yet."""
     connected = [agent for agent in preflight.agents if agent.is_connected]
     lines = [_describe_agent(agent, language) for agent in connected]
     lines += (
@@ -105,14 +120,7 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
     )
     profiles = {commands.profile for commands in preflight.commands}
     lines += (
-        _render(
-            "commands",
-            language,
-            repository=commands.repository,
-            profile=commands.profile if len(profiles) > 1 else "",
-            setup=" && ".join(commands.setup),
-            test="; ".join(commands.test),
-        )
+        _describe_commands(commands, language, names_profile=len(profiles) > 1)
         for commands in preflight.commands
         if (commands.setup or commands.test) and not _has_results(preflight.find_base_test(commands))
     )
@@ -122,6 +130,19 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
         if agent.profile not in profiles
     )
     return lines
+
+
+def _describe_commands(commands: PlannedCommands, language: Language, *, names_profile: bool) -> str:
+    """Name a repository's commands in one sentence or, if it has several of a kind, on a line each."""
+    subject = f"{commands.repository} ({commands.profile})" if names_profile else commands.repository
+    if len(commands.setup) <= 1 and len(commands.test) <= 1:
+        return _render(
+            "commands", language, subject=subject, setup="".join(commands.setup), test="".join(commands.test)
+        )
+    lines = [_render("command_list", language, subject=subject)]
+    lines += (f"  {_render('listed_setup', language, command=command)}" for command in commands.setup)
+    lines += (f"  {_render('listed_test', language, command=command)}" for command in commands.test)
+    return "\n".join(lines)
 
 
 def _has_results(test: BaseTest | None) -> bool:

@@ -117,7 +117,10 @@ async def test_terminal_tests_the_base_itself_if_the_bot_is_a_server(laptop):
     server = await spawn_ecos(laptop.environment | {"ECOS_PORT": "0"}, "serve", "--poll")
     try:
         await server.stdout.readuntil(b"It writes")
-        shown = "…\nRun its issues together? [Y/n]:\nApproved…\nWarning: noor/app fails on main…"
+        shown = (
+            "…\nWarning: noor/app fails on main…\nApprove all the same? [y/N]: y\n"
+            "…\nRun its issues together? [Y/n]:\nApproved…"
+        )
         await run_to_its_end(laptop, "ecos approve", shown)
         assert read_choice(laptop) is True
     finally:
@@ -133,7 +136,7 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
         await up.says("Nothing can start")
         shown = (
             "The proposal for noor/core#1 has these issues:\n…Draw a chart\n"
-            f"Agent {AGENT}…\nRun its issues together? [Y/n]:\nApproved…\nnoor/app passes on main."
+            f"Agent {AGENT}…\nnoor/app passes on main.\n…\nRun its issues together? [Y/n]:\nApproved…"
         )
         await run_to_its_end(laptop, "ecos approve", shown)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))
@@ -156,6 +159,19 @@ async def test_base_without_any_test_is_a_warning(laptop):
     write_profile(laptop, test=["check"])
     async with propose_split(laptop):
         assert "No test ran for noor/app on main" in (await laptop.run("doctor"))[1]
+
+
+@pytest.mark.long
+async def test_command_that_checks_nothing_and_project_without_a_command_are_named_above_approve(laptop):
+    laptop.install("check", "exit 0")
+    write_profile(laptop, test=[{"run": ["check"]}, {"run": ["check"], "folder": "backnd"}])
+    laptop.act(acts.WriteFile, "app", "web/package.json", "{}")
+    async with propose_split(laptop) as (up, draft), open_dashboard(up) as (browser, _):
+        await browser.get(f"/drafts/{draft}")
+        await up.says("the repository has no folder backnd")
+        page = (await browser.get(f"/drafts/{draft}")).text
+    assert "No command covers <code>web/</code>" in page
+    assert "found nothing that would stop" not in page
 
 
 def read_form(page):
@@ -205,7 +221,7 @@ async def test_operator_mends_the_commands_above_approve_by_hand_and_with_the_ag
         assert "prepare" not in accepted.read_text()
 
         laptop.install("make", "exit 0")
-        assert "ecos finds further commands: <code>make test</code>" in (await browser.get(f"/drafts/{draft}")).text
+        assert "<li><code>make test</code></li>" in (await browser.get(f"/drafts/{draft}")).text
         assert "further commands" not in await press("add")
         assert re.search(r"check.*make, test", accepted.read_text(), re.DOTALL)
 

@@ -5,8 +5,13 @@ import pytest
 from bot.cli.agents.repository_commands.base_results import describe_suite_run
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.agents.repository_commands.saving import describe_commands
-from bot.features.preflight.report import BaseTest
-from bot.features.preflight.texts import describe_command_outcome
+from bot.features.preflight.report import BaseTest, CommandOffer, PlannedCommands, Preflight, PreflightFinding, Problem
+from bot.features.preflight.texts import (
+    describe_base_test,
+    describe_command_offer,
+    describe_command_outcome,
+    describe_settings,
+)
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
 from bot.text.secrets import SecretScanner
@@ -27,13 +32,32 @@ def describe(run):
 
 
 def test_red_base_that_can_be_compared_is_no_warning():
-    test = describe(SuiteRun((OLD_FAILURES, RED_LINT, CommandRun(BUILD, "build", True))))
+    test = describe(SuiteRun((OLD_FAILURES, CommandRun(BUILD, "build", True))))
 
     assert (test.outcome, test.has_problem) == ("failed", False)
+    assert "They hold nothing up" in format_base_test(test)[-1]
+
+
+def test_only_the_first_failed_tests_are_named_and_without_secrets():
+    report = RunReport(RunCounts(1, 5), (f"a[{KEY}]", *"bcde"), has_names=True)
+
+    lines = format_base_test(describe(SuiteRun((CommandRun(PYTEST, "pytest", False, report),))))
+
+    assert [line for line in lines if " - " in line] == ["    - a[***]", "    - b", "    - c", "    - and 2 more"]
+
+
+def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on():
+    test = describe(SuiteRun((OLD_FAILURES, RED_LINT, CommandRun(BUILD, "build", True))))
+
     _, *lines, sentence = format_base_test(test)
-    assert "They hold nothing up" in sentence
+    for words in ("Warning: ", '"not checked"', "`lint` (it exited with code 1)", "--test ", "--ask-agent"):
+        assert words in sentence
+    assert "hold nothing up" not in sentence
+    assert "non vérifiées" in describe_base_test(test, Language.FRENCH)
     assert lines[len(SETUP) :] == [
         "  test   pytest: 251 pass, 2 fail already",
+        "    - a",
+        "    - b",
         "  test   lint: fails already, and names no test, so it checks nothing",
         "    | bad ***",
         "    | --- it exited with code 1",
@@ -66,3 +90,15 @@ def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
     planned = describe_commands(profile, "acme/api", {"HOME": str(tmp_path)})
 
     assert planned.lines.test == ("API_KEY='***' check",)
+
+
+@pytest.mark.parametrize("language", Language)
+def test_several_commands_get_a_line_each(language):
+    planned = PlannedCommands("kilo", "acme/api", setup=("uv sync",), test=("pytest", "npm test (in web)"))
+    offer = CommandOffer({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
+
+    (settings,) = describe_settings(Preflight(commands=(planned,)), language)
+    offered = describe_command_offer(PreflightFinding(Problem.NO_TESTS, "acme/api"), offer, language)
+
+    for text in (settings, offered):
+        assert [line.split("`")[1] for line in text.splitlines()[1:]] == ["uv sync", "pytest", "npm test (in web)"]

@@ -9,12 +9,17 @@ from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.uncovered_projects import list_uncovered_folders
 from bot.vocabulary import RepoName
+
+SHOWN_FAILURES = 3
+MAX_NAME_CHARACTERS = 200
 
 
 async def fetch_default_branch(parts: RunnerParts, repository: str) -> BaseCommit:
@@ -44,7 +49,16 @@ async def run_base_test(parts: RunnerParts, base: BaseCommit) -> BaseTest:
         )
     except CannotStart as error:
         return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
+    test = replace(test, uncovered_folders=await _read_uncovered_folders(parts, base))
     return describe_suite_run(test, run, profile, secrets)
+
+
+async def _read_uncovered_folders(parts: RunnerParts, base: BaseCommit) -> tuple[str, ...]:
+    commands = parts.profile.test_commands_for(base.repository)
+    if not commands:  # Another warning says that.
+        return ()
+    git = parts.workspaces.get_clone(base.remote).git
+    return await inspect_files(git, base.commit, lambda files: list_uncovered_folders(commands, files, files.paths))
 
 
 def list_unrun_commands(parts: RunnerParts, repository: str) -> tuple[CommandResult, ...]:
@@ -97,9 +111,16 @@ def _describe_test(run: CommandRun, secrets: SecretScanner) -> CommandResult:
     )
     if run.has_passed and run.checks_something:
         return replace(result, outcome=CommandOutcome.PASSES)
-    result = replace(result, output=_format_output(run.output, run.detail, secrets))
+    result = replace(result, output=_format_output(run.output, run.detail, secrets), ending=run.detail)
     if run.names_its_failures:
-        return replace(result, outcome=CommandOutcome.OLD_FAILURES, failed_count=len(run.report.failing))
+        failing = run.report.failing
+        names = (secrets.mask(strip_control_characters(name)) for name in failing[:SHOWN_FAILURES])
+        return replace(
+            result,
+            outcome=CommandOutcome.OLD_FAILURES,
+            failed_count=len(failing),
+            first_failures=tuple(name[:MAX_NAME_CHARACTERS] for name in names),
+        )
     return replace(result, outcome=CommandOutcome.NO_TEST if run.has_passed else CommandOutcome.CHECKS_NOTHING)
 
 

@@ -119,7 +119,7 @@ async def _find_commands(environment: Mapping[str, str], profile: AgentLaunchPro
 
 
 def _try_saved_commands(environment: Mapping[str, str], profile_name: str, repository: str) -> int:
-    """Run the commands on the default branch and show the result. The exit code is 1 if they check nothing there."""
+    """Run the commands on the default branch and show the result. The exit code is 1 if that is a warning."""
     if not profile_name:  # No code runs without a profile, which may have a wrapper.
         print_safe_text("To try them on the default branch, repeat this with --agent PROFILE.")
         return 0

@@ -8,11 +8,15 @@ SHOWN_OUTPUT_LINES = 12
 
 
 def format_base_test(test: BaseTest) -> list[str]:
-    """Return a line for each command, with the last output of one that checks nothing, and then the outcome."""
+    """Return a line for each command, with its first failed tests or else its last output, and then the outcome."""
     lines = [f"The commands of {test.repository} on {test.branch}:"] if test.commands else []
     for result in test.commands:
         lines.append(f"  {describe_command_result(result)}")
-        if result.outcome is not CommandOutcome.OLD_FAILURES:
+        if result.outcome is CommandOutcome.OLD_FAILURES:
+            lines += (f"    - {name}" for name in result.first_failures)
+            if unnamed_count := result.failed_count - len(result.first_failures):
+                lines.append(f"    - and {unnamed_count} more")
+        else:
             lines += (f"    | {line}" for line in result.output.splitlines()[-SHOWN_OUTPUT_LINES:])
     prefix = "Warning: " if test.has_problem else ""
     return [*lines, prefix + substitute_program_name(describe_base_test(test))]
