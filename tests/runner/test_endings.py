@@ -176,6 +176,16 @@ async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path, is_s
 
 @pytest.mark.long
 @run_test_in_lab
+async def test_dry_run_shows_the_folder_of_a_command(lab: Lab) -> None:
+    lab.open("api", "Add a table")
+    await lab.stage.rest()
+    lab.profiles[PROFILE]["test"] = [{"run": ["git", "status"], "folder": "web"}]
+
+    assert "  test     git status (in web)\n" in (await run_with_lab_profile(lab, "--dry-run"))[1]
+
+
+@pytest.mark.long
+@run_test_in_lab
 async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(lab: Lab) -> None:
     item = lab.open("api", "Long")
     lab.scripts.set(item, Step(seconds=600), Step())

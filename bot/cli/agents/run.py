@@ -31,6 +31,7 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
 from bot.runner.libraries.surroundings import preview_siblings
 from bot.runner.parts import RunnerParts
@@ -38,6 +39,7 @@ from bot.runner.profile_changes import watch_profile
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
+from bot.toolchains.project_command import ProjectCommand
 
 SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
@@ -307,6 +309,9 @@ class PlannedJob(TypedDict):
     setup: list[Sequence[str]]
     command: Sequence[str]
     test: list[Sequence[str]]
+    setup_folders: list[str]
+    """The folder of each command of ``setup``. The root's is empty."""
+    test_folders: list[str]
     prompt: str
 
 
@@ -330,15 +335,22 @@ async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context
         "test": [
             launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(job.repository)
         ],
+        "setup_folders": [setup.folder for setup in profile.setup_commands_for(job.repository)],
+        "test_folders": [test.folder for test in profile.test_commands_for(job.repository)],
         "prompt": parts.build_prompt(job, context, siblings=siblings),
     }
+
+
+def _format_commands(commands: Sequence[Sequence[str]], folders: Sequence[str]) -> Iterator[str]:
+    for words, folder in zip(commands, folders, strict=True):
+        yield format_command(ProjectCommand(tuple(words), folder))
 
 
 def _render_planned_job(job: PlannedJob) -> Iterator[str]:
     yield f"Would start {job['item']}, attempt {job['attempt']}: {collapse_whitespace(job['title'])}"
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"
-    yield from (f"  set-up   {shell_join(command)}" for command in job["setup"])
+    yield from (f"  set-up   {line}" for line in _format_commands(job["setup"], job["setup_folders"]))
     yield f"  command  {shell_join(job['command'])}"
-    yield from (f"  test     {shell_join(command)}" for command in job["test"])
+    yield from (f"  test     {line}" for line in _format_commands(job["test"], job["test_folders"]))
     yield f"  prompt\n{indent(job['prompt'], '    ')}"

@@ -6,6 +6,7 @@ from bot.cli.agents.repository_commands.changing import ChangeRequest, change_co
 from bot.cli.agents.repository_commands.lines import format_whole_command, parse_command_lines
 from bot.cli.agents.repository_commands.saving import save_typed_commands
 from bot.errors import UserMistake
+from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import load_profile
 from bot.system.terminal import split_for_powershell
 from bot.text.secrets import SecretScanner
@@ -26,6 +27,13 @@ def test_line_gives_its_command_back(command):
     assert parse_command_lines([format_whole_command(command, SECRETS), " "], (), SECRETS) == (command,)
 
 
+@pytest.mark.parametrize("folder", ["", "backend", "my web/(app)"])
+def test_form_of_a_proposal_gives_its_command_back(folder):
+    command = ProjectCommand(("pytest", "-k", "a (in b)"), folder)
+
+    assert parse_command_lines([format_command(command)], (), SECRETS) == (command,)
+
+
 def test_line_hides_a_secret_and_keeps_it_while_it_is_unchanged():
     command = ProjectCommand(("check", "the-key-of-the-gateway"), variables=(("KEY", "the-key-of-the-gateway"),))
     line = format_whole_command(command, SECRETS)
@@ -40,6 +48,7 @@ def test_line_hides_a_secret_and_keeps_it_while_it_is_unchanged():
     "line",
     [
         *("npm ci && npm test", "cd web", "cd web &&", "CI=true", "cd ../x && make", "cd /x && make", "a 'b", "a\x1b"),
+        *("make (in ../x)", "cd api && make (in web)"),
         *("npm ci; npm test", "npm ci&&npm test", "make 2>/dev/null", "$env:CI=1", "source .venv/bin/activate"),
     ],
 )

@@ -12,6 +12,8 @@ from bot.text.secrets import MASK, SecretScanner
 from bot.toolchains.project_command import ProjectCommand, needs_shell, normalize_folder
 
 _ASSIGNMENT_PATTERN = re.compile(r"([A-Za-z_]\w*)=(.*)", re.ASCII)
+_FOLDER_SUFFIX_PATTERN = re.compile(r"(.+) \(in (.+)\)")
+"""Matches the form in which proposals and reviews show a command, such as ``npm test (in frontend)``."""
 
 
 def format_whole_command(command: ProjectCommand, secrets: SecretScanner) -> str:
@@ -47,12 +49,15 @@ def _parse_line(line: str) -> ProjectCommand:
         raise CommandsRefused("invisible", shown)
     if MASK in line:
         raise CommandsRefused("masked", shown, MASK)
+    folder = ""
+    if suffixed := _FOLDER_SUFFIX_PATTERN.fullmatch(line):
+        line = suffixed[1]
+        folder = _parse_folder(suffixed[2])
     try:
         words = shell_split(line)
     except ValueError:
         raise CommandsRefused("open-quote", shown) from None
-    folder = ""
-    if words[0] == "cd" and words[2:3] == ["&&"]:
+    if not suffixed and words[0] == "cd" and words[2:3] == ["&&"]:
         folder = _parse_folder(words[1])
         words = words[3:]
     variables = {}
