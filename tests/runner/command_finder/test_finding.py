@@ -2,8 +2,11 @@
 
 import json
 import os
+import re
 import shlex
+import sys
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 
@@ -50,6 +53,16 @@ async def finder(tmp_path):
     async with open_planner(tmp_path, "") as planner:
         planner.write_file("api", "web/check.sh", 'test "$CI" = true\n')
         yield Finder(planner)
+
+
+@pytest.mark.long
+async def test_agent_script_of_the_manual_answers_with_commands(finder):
+    guide = (Path(__file__).parents[3] / "docs/try.md").read_text("utf-8")
+    script = finder.planner.lab.folder / "agent.py"
+    script.write_text(re.search(r"(?s)```python\n(.*?)```", guide)[1], "utf-8")
+    finder.planner.machine.configure(command=(sys.executable, str(script)))
+
+    assert (await finder.find()).steps.test
 
 
 async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_limit(finder):
