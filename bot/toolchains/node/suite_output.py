@@ -97,7 +97,8 @@ def _add_numbers(text: str) -> int:
 
 def _ask_jest_for_names(arguments: Command, report_path: str) -> Command:
     report = ("--json", f"--outputFile={report_path}") if report_path else ()
-    return add_options(_remove_bail(arguments), "--bail=0", *report)
+    # After a test that leaves a timer or a server open, Jest would wait until the time limit.
+    return add_options(_remove_bail(arguments), "--bail=0", "--forceExit", *report)
 
 
 def _read_jest_report(file: BinaryIO) -> RunReport:
