@@ -59,7 +59,7 @@ _PATTERNS_BY_KIND = {
     CheckKind.TYPES: rf"(?:{_CHECKING} )?(?:types?|typecheck|typing|tsc|mypy|pyright)(?: .+)?|ts check|check ts",
     CheckKind.FORMAT: rf"(?:{_CHECKING} ?)?{_FORMATTING}(?: ?{_CHECKING})?",
     CheckKind.LINT: r"(?:check |test )?(?:(?:es|style|py)?lint|ruff|flake8|clippy|vet|shellcheck)(?: .+)?",
-    CheckKind.TESTS: r"tests?(?: .+)?|(?:unit|integration)(?: ?tests?)?|pytest|jest|vitest|coverage",
+    CheckKind.TESTS: r"tests?(?: .+)?|.+ tests?|(?:unit|integration)(?: ?tests?)?|pytest|jest|vitest|coverage",
     CheckKind.SEVERAL: r"(?:check|validate)(?: .+)?|checks|verify|ci|qa|all",
 }
 _UNWANTED_WORDS = {

@@ -85,7 +85,7 @@ def describe_proposal(*arguments):
         ({"pyproject.toml": PROJECT, "uv.lock": "", "shop.py": CODE}, "uv", ""),
         ({"tests/shop.test.js": "", "venv/lib/test_other.py": ""}, "uv python", ""),
         ({"package.json": "{}"}, "npm", ""),
-        ({"Makefile": "docs:\n.PHONY: test\ntest := 1\nmake-test:\n"}, "make", ""),
+        ({"Makefile": "docs:\n.PHONY: test\ntest := 1\nlatest:\n"}, "make", ""),
         ({"Makefile": "check test: build\n\t./run\n", "package.json": "{}"}, "make npm", "make test"),
         ({"Makefile": "test:\n"}, "npm", ""),
     ],

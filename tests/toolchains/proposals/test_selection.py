@@ -32,6 +32,7 @@ PYTHON = "uv run --no-project python"
         ({"test": "jest", "test:db": "jest --config db.json"}, "test test:db"),
         ({"test": "jest", "lint": "eslint .", "check": "npm run lint && npm test && knip"}, "test lint"),
         ({"test": "npm run test:a && npm run test:b", "test:a": "jest a", "test:b": "jest b"}, "test:a test:b"),
+        ({"api-tests": "node api.js", "load-test": "node load.js", "latest": "node a.js"}, "api-tests"),
         ({"format": "swiftformat .", "fmt": "prettier --check ."}, "fmt"),
         ({"test": "jest", "check": "svelte-check"}, "test check"),
         ({"test": "node a.js", "build": "node a.js"}, "test"),
