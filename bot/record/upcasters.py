@@ -65,6 +65,9 @@ VERSIONS: Mapping[str, int] = {
     "digest-shown": 3,
     "end-called": 2,
     "attempt-ended": 2,
+    "merge-accepted": 2,
+    "merge-listed": 2,
+    "merge-refused": 2,
     "decided": 2,
     "done": 2,
 }
@@ -94,6 +97,9 @@ STEPS: Mapping[tuple[str, int], UpcastStep] = {
     ("digest-shown", 2): _keep_unchanged,
     ("end-called", 1): _keep_unchanged,
     ("attempt-ended", 1): _keep_unchanged,
+    ("merge-accepted", 1): _keep_unchanged,
+    ("merge-listed", 1): _keep_unchanged,
+    ("merge-refused", 1): _keep_unchanged,
     ("decided", 1): _upcast_decided_v1,
     ("done", 1): _upcast_done_v1,
 }

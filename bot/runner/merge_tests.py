@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.runs.merge_test_arguments import (
+    MAX_NAMED_FAILURES,
     MergeTestJob,
     PullHead,
     ReportedFiles,
@@ -12,6 +13,7 @@ from bot.features.runs.merge_test_arguments import (
     ReportMergeTest,
 )
 from bot.features.runs.operations import REPORT_MERGE_TEST
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
@@ -65,6 +67,16 @@ def _describe_outcome(report: ReportMergeTest) -> str:
     return "breaks no test that passes on its base" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
 
 
+def _name_new_failures(judgement: Judgement) -> list[str]:
+    """List the tests that newly fail, and the failed commands that name none."""
+    if judgement.run.set_up_failure:
+        return [judgement.run.set_up_failure.label]
+    names: list[str] = []
+    for failure in judgement.comparison.new_failures:
+        names += [*map(failure.run.name_test, failure.tests)] or [failure.run.label]
+    return names
+
+
 class _MergeTestRun:
     """One try of a job, with the newest commits of the base and of the siblings' default branches."""
 
@@ -78,6 +90,7 @@ class _MergeTestRun:
         self._has_stand_ins = False
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
+        self._new_failures: list[str] = []
 
     async def run(self) -> ReportMergeTest:
         try:
@@ -97,6 +110,8 @@ class _MergeTestRun:
             has_stand_ins=self._has_stand_ins,
             has_old_failures=self._accepted.has_old_failures,
             unchecked_commands=self._accepted.unchecked_commands,
+            new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
+            new_failure_count=len(self._new_failures),
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:
@@ -134,6 +149,7 @@ class _MergeTestRun:
         if base_run and base_run.set_up_failure:
             return "fault"
         if judgement.run.set_up_failure or judgement.comparison.new_failures:
+            self._new_failures = _name_new_failures(judgement)
             return "failed"
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement

@@ -184,6 +184,14 @@ def test_ignored_failures_are_named_and_warned_of_until_a_repair():
     assert not any("failed tests" in row.note for row in night.ask(ListMerge(night.plan)).warnings)
 
 
+def test_merge_warns_of_a_project_without_a_test_command_also_after_a_repair_elsewhere():
+    night = Night()
+    night.push(replace(SOUND, uncovered_folders=("frontend",)))
+    night.repair(SOUND)
+
+    assert any("no test command covers" in row.note for row in night.ask(ListMerge(night.plan)).warnings)
+
+
 def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
     night = Night()
     night.push(SOUND)

@@ -6,6 +6,7 @@ import dataclasses
 import pytest
 from msgspec.structs import replace
 
+from bot.cli.plans.merge import _report_merge_result
 from bot.cli.up.chores import ChoreWorker
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import ListMerge
@@ -50,7 +51,7 @@ async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_run
 
 @pytest.mark.long
 @pytest.mark.parametrize("moved", ["library's base", "library's branch", "base", "branch"])
-async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(morning, moved):
+async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(morning, moved, capsys):
     await morning.run_once()
     repository, pull = ("api", LIBRARY_PULL) if "library" in moved else ("web", APP_PULL)
     branch = "main" if "base" in moved else morning.get_branch(pull).ref.name
@@ -62,6 +63,10 @@ async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repa
     assert not morning.is_merged(LIBRARY_PULL)
     assert f"ecos run logs '{APP_PULL}'" in morning.lab.comments(PLAN)[-1]
     assert "not found" in morning.machine.parts.folder.get_issue_files(APP_PULL).log.read_text()
+    listed = await morning.machine.parts.bot.call(LIST_OPERATION, ListMerge(PLAN, only_request=True))
+    assert any("Newly failing: `sh -ec" in row.note for row in listed.request)
+    _report_merge_result(listed, listed)
+    assert f"Wait for the repair of {APP_PULL}, and then" in capsys.readouterr().out
     morning.lab.scripts.set(APP_ISSUE, Step(write={"show.sh": ". ../api/a.sh; level\n"}))
     assert await morning.run_once() == ["pull-request"]
     assert "not found" in morning.read_prompts()[-1]

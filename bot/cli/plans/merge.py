@@ -262,7 +262,9 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
     """Print how many of the requested pull requests were merged, and return the exit code."""
     merged = [row for row in final_state.request if row.stage == MergeStage.MERGED]
     message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
-    if len(merged) < len(final_state.request):
+    if in_repair := [row.item for row in final_state.request if row.awaits_repair]:
+        message += f" Wait for the repair of {', '.join(in_repair)}, and then run this command again."
+    elif len(merged) < len(final_state.request):
         message += " To go on, run this command again."
     return _show_outcome(merge_list, final_state, message)
 

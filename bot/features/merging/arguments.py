@@ -122,6 +122,8 @@ class MergeListRow:
     """The sentence that announces a merge of the base into the branch, if it may get one."""
     test: str = ""
     """The sentence that says whether ecos tests the merge."""
+    awaits_repair: bool = False
+    """Whether its merge has stopped, and a repair is due or running."""
     tester: str = ""
     """The profile that tests the merge if something has moved, if there is one."""
     steps: tuple[MergeStepRow, ...] = ()

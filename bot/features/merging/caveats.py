@@ -12,7 +12,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.deliveries import has_ignored_failures, map_weakening_commits
+from bot.state.feature_tables.deliveries import has_ignored_failures, has_uncovered_work, map_weakening_commits
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
@@ -32,6 +32,7 @@ class CaveatKind(StrEnum):
     SEEMS_DROPPED = "seems-dropped"
     EARLIER_TESTS_FAIL = "earlier-tests-fail"
     FAILURES_IGNORED = "failures-ignored"
+    UNCOVERED_FOLDERS = "uncovered-folders"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 
@@ -49,6 +50,7 @@ def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeC
     return [
         *list_pulls_with_weakened_tests(pulls, state),
         *list_pulls_with_ignored_failures(pulls, state),
+        *(MergeCaveat(pull, CaveatKind.UNCOVERED_FOLDERS) for pull in pulls if has_uncovered_work(pull, state)),
         *list_unfinished_pulls(pulls, state),
     ]
 

@@ -27,11 +27,6 @@ from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_sta
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 
-_STOPS = {
-    MergeTestOutcome.FAILED: Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAILED)),
-    MergeTestOutcome.CONFLICT: Hold(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT)),
-}
-
 
 async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Hold | None:
     """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
@@ -52,7 +47,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     outlook = _MergeOutlook(candidate, unmerged, send, base_commit)
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
-            return _STOPS.get(test.outcome) or _judge_gap(test.gap, pinned.test_plan.gap)
+            return _judge_outcome(test) or _judge_gap(test.gap, pinned.test_plan.gap)
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
@@ -61,6 +56,15 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
     return Hold(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
+
+
+def _judge_outcome(test: MergeTest) -> Hold | None:
+    """Return the stop after a test that has failed, or has met a conflict."""
+    if test.outcome is MergeTestOutcome.FAILED:
+        return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAILED, failures=test.failures))
+    if test.outcome is MergeTestOutcome.CONFLICT:
+        return Hold(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
+    return None
 
 
 def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Hold | None:

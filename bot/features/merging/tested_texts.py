@@ -1,12 +1,14 @@
 """Words whether ecos tests the merge of a pull request and updates its branch."""
 
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merge_tests import MergeTestGap, list_finished_tests
+from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
+from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
+_MAX_NAME_CHARS = 200
 
 
 def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
@@ -39,6 +41,16 @@ def describe_gap(gap: MergeTestGap, audience: Audience, language: Language) -> M
     """Say what a test has not compared and why, as a clause. It names every command, since a request covers them."""
     commands = [audience.words(command.words) or "…" for command in gap.commands]
     return _TEXTS[language].test_gap(outcome=gap.outcome.value if gap.outcome else "", commands=commands)
+
+
+def describe_failures(failures: NamedFailures | None, audience: Audience, language: Language) -> Markdown:
+    """Return the sentence that names what newly fails, unless the names are erased or not for ``audience``."""
+    if failures is None or not all(map(audience.can_name_repo, failures.sources)):
+        return Markdown("")
+    names = [Markdown(quote_as_code(name, _MAX_NAME_CHARS)) for name in map(audience.words, failures.names) if name]
+    if not names:
+        return Markdown("")
+    return _TEXTS[language].new_failures(names=Markdown(", ").join(names), more=failures.count - len(names))
 
 
 def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:

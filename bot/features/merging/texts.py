@@ -10,7 +10,13 @@ from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note, list_dropped_issues
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle, list_red_prerequisites
-from bot.features.merging.tested_texts import announce_test, announce_update, describe_gap, explain_merged_gap
+from bot.features.merging.tested_texts import (
+    announce_test,
+    announce_update,
+    describe_failures,
+    describe_gap,
+    explain_merged_gap,
+)
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -104,6 +110,8 @@ class _NoteValues:
     waiver: str
     """The command that merges the pull request despite its checks."""
     is_by_agent: bool
+    failures: Markdown
+    """The sentence that names what fails in the test, or nothing."""
 
 
 def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
@@ -166,6 +174,7 @@ def explain_note(note: MergeNote, pull: IssueId, audience: Audience, language: L
         running_checks=note.running_checks,
         waiver=format_waiver_command(pull, audience),
         is_by_agent=is_agent_pull(pull, audience.state),
+        failures=describe_failures(note.failures, audience, language),
     )
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""

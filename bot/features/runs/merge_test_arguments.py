@@ -9,8 +9,16 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
 from bot.features.runs.chore import Chore
-from bot.features.runs.pin_arguments import MAX_SIBLINGS_PER_RESULT, CommitId, ProfileName, UncheckedCommands
+from bot.features.runs.pin_arguments import (
+    MAX_SIBLINGS_PER_RESULT,
+    CommandText,
+    CommitId,
+    ProfileName,
+    UncheckedCommands,
+)
 from bot.record.merge_tests import RepositoryPattern
+
+MAX_NAMED_FAILURES = 5
 
 ReportedOutcome = Literal["passed", "failed", "conflict", "base-fails", "no-command", "fault"]
 
@@ -70,3 +78,6 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     has_old_failures: bool = False
     """Whether something failed, and was excused since it fails on the base too."""
     unchecked_commands: UncheckedCommands = ()
+    new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
+    """The first tests that newly fail, or the commands that name none. They have no secrets."""
+    new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0

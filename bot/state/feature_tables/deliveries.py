@@ -37,6 +37,8 @@ class Delivery:
     """The other repositories whose code the output in ``proof`` may quote."""
     triggers: tuple[RepairTrigger, ...] = ()
     """What a repair answers."""
+    has_uncovered_folders: bool = False
+    """Whether it changes a project that no test command covers."""
 
 
 RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
@@ -82,6 +84,12 @@ def has_ignored_failures(pull: IssueId, state: State) -> bool:
     """Return whether the test command ignored failed tests on the last commit of an issue in ``pull``."""
     issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.ignores_failures}
     return any(last.ignores_failures for issue in issues for last in list_standing_deliveries(issue, pull, state)[-1:])
+
+
+def has_uncovered_work(pull: IssueId, state: State) -> bool:
+    """Return whether the work on an issue in ``pull`` changes a project that no test command covers."""
+    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.has_uncovered_folders}
+    return any(row.has_uncovered_folders for issue in issues for row in list_standing_deliveries(issue, pull, state))
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:

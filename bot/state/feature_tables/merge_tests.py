@@ -52,6 +52,17 @@ class MergeTestGap:
 
 
 @dataclass(frozen=True, slots=True)
+class NamedFailures:
+    """The tests that newly fail in the test of a merge, or the commands that name none."""
+
+    names: tuple[TextId, ...]
+    """The first few of them."""
+    count: int
+    sources: tuple[RepoId, ...]
+    """The repositories whose code ran. Only a reader who may see them all is shown the names."""
+
+
+@dataclass(frozen=True, slots=True)
 class MergedFiles:
     """The files that ``repo`` has once the later ones of ``commits`` are merged into the first."""
 
@@ -77,6 +88,7 @@ class MergeTest:
     """The digest of the commands that ran, if it is known."""
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the order of a failed test, so that the repair is held against the same commits."""
+    failures: NamedFailures | None = None
 
     @property
     def gap(self) -> MergeTestGap | None:

@@ -4,7 +4,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass, replace
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merge_tests import MergeTestGap
+from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, PinKind, RepoId
@@ -130,6 +130,8 @@ class MergeNote:
     """The checks that still run, if ``names`` are those that have not come."""
     gap: MergeTestGap | None = None
     """What the test has not compared, although the list did not name it."""
+    failures: NamedFailures | None = None
+    """What fails in the test, if its runner has named that."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,6 +246,14 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     request, pinned = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))
     if pinned.stage is MergeStage.CANCELLED:
         return None
-    if pinned.has_stopped and state.head_commits.get(pull, pinned.head) != pinned.head:
-        pinned = replace(pinned, stage=MergeStage.NEW_COMMIT, note=None)
-    return request, pinned
+    return request, drop_outdated_stop(pinned, request, state)
+
+
+def drop_outdated_stop(pinned: PinnedPull, request: MergeRequest, state: State) -> PinnedPull:
+    """Return ``pinned`` with the stage ``NEW_COMMIT`` if it has stopped, and has had a push since ``request``."""
+    if not pinned.has_stopped or state.head_commits.get(pinned.pull, pinned.head) == pinned.head:
+        return pinned
+    # A request reads the head from GitHub, and so may know a newer one than the state.
+    if 0 < state.head_reported_at.get(pinned.pull, 0) < request.at:
+        return pinned
+    return replace(pinned, stage=MergeStage.NEW_COMMIT, note=None)

@@ -4,9 +4,11 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.client.ledger import LedgerView
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.base_queue import MAX_TURN
+from bot.features.merging.tested_texts import describe_failures
 from bot.features.merging.testers import has_vouched_for
 from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
@@ -19,7 +21,9 @@ from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
+from bot.state.feature_tables.merge_tests import NamedFailures, list_finished_tests
 from bot.state.feature_tables.repairs import list_flaw_names
+from bot.vocabulary import Language
 from tests.features.claims.harness import build_grant
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness, build_store
 from tests.features.merging.joint_runs_harness import request_merge
@@ -97,6 +101,32 @@ def test_failure_stops_the_merge_and_the_next_request_tests_again():
     desk.merge(FIRST)
     desk.report("passed")
     assert desk.list_merged() == [FIRST]
+
+
+def test_stop_names_the_new_failures_as_text_until_a_push():
+    desk = RunnerDesk()
+    desk.merge(FIRST)
+
+    desk.report("failed", new_failures=("test_vat", "`\n\n@anna <b>"), new_failure_count=7)
+
+    words = "Newly failing: `test_vat`, `` ` @anna <b> `` and 5 more. "
+    assert words in desk.read_last_comment(FIRST)
+    assert words in desk.ask(ListMerge(FIRST)).request[0].note
+    assert "test_vat" not in repr(list_finished_tests(desk.get_item_id(FIRST), desk.state))
+
+    desk.do(acts.Push, FIRST, {"b.py": "2"})
+    desk.settle()
+    assert desk.ask(ListMerge(FIRST)).request[0].note.startswith("has a new commit")
+
+
+def test_new_failures_are_named_only_while_stored_and_to_readers_of_all_that_ran():
+    desk = RunnerDesk()
+    audience = replace(LedgerView(desk.history, desk.state).build_audience(), words={"kept": "test_vat"}.get)
+    failures = NamedFailures(("kept",), count=2, sources=(desk.get_item_id(FIRST).repo,))
+
+    assert describe_failures(failures, audience, Language.FRENCH).endswith("`test_vat` et 1 de plus.")
+    for unshown in (replace(failures, names=("erased",)), replace(failures, sources=(*failures.sources, -1))):
+        assert describe_failures(unshown, audience, Language.FRENCH) == ""
 
 
 def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_ins():

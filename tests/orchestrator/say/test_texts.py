@@ -55,11 +55,11 @@ CHOSEN: dict[str, tuple[object, ...]] = {
 }
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
 MERGE_NOTE = {
-    **dict.fromkeys(("pull", "links", "commit", "waiver"), HOSTILE),
+    **dict.fromkeys(("pull", "links", "commit", "waiver", "failures"), HOSTILE),
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
 }
-MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running")
+MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced")
 
 
 STRINGS = {
@@ -164,7 +164,7 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     fixed: dict[str, object] = {
         name: [HOSTILE] if name in many else commands if name in lists else HOSTILE for name in takes
     }
-    if takes == ("note",) and (text.startswith("note_") or text in MERGE_NOTE_PARTS):
+    if "note" in takes and (text.startswith("note_") or text in MERGE_NOTE_PARTS):
         fixed["note"] = MERGE_NOTE
     chosen = {name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))}
     for nth in range(max(map(len, chosen.values()), default=1)):

@@ -39,6 +39,8 @@ async def test_old_failure_lets_a_harmless_merge_through_and_no_other(morning, t
     await morning.push("api", RED_BASE | write_test("place", "not os.path.exists('moved')"))
 
     assert await morning.merge(breaking) == ["checks-failed"]
+    note = morning.lab.comments(breaking)[-1]
+    assert ("test_place" in note, "test_old" in note) == (True, False)
     assert await morning.merge(harmless) == ["merged"]
 
 

@@ -22,6 +22,7 @@ from bot.features.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
+from bot.features.merging.caveats import list_unfinished_pulls
 from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
@@ -46,7 +47,7 @@ from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
@@ -177,15 +178,20 @@ def describe_merge(
 def _describe_request(
     request: MergeRequest, audience: Audience, language: Language, command: str
 ) -> tuple[MergeListRow, ...]:
-    return tuple(
-        replace(
+    state = audience.state
+    rows = []
+    for pinned in request.pulls:
+        if not audience.can_see_item(pinned.pull):
+            continue
+        current = pinned if pinned.stage is MergeStage.CANCELLED else drop_outdated_stop(pinned, request, state)
+        row = replace(
             _make_row(pinned, audience, pinned.stage.value),
-            note=_explain_stage(pinned, audience, language, command),
-            steps=list_merge_steps(pinned, request, audience.state, language),
+            note=_explain_stage(current, audience, language, command),
+            steps=list_merge_steps(current, request, state, language),
+            awaits_repair=pinned.has_stopped and bool(list_unfinished_pulls([pinned.pull], state)),
         )
-        for pinned in request.pulls
-        if audience.can_see_item(pinned.pull)
-    )
+        rows.append(row)
+    return tuple(rows)
 
 
 async def request_merge(

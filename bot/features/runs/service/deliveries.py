@@ -45,6 +45,7 @@ def build_delivery(
         starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),
         sources=tuple(map(RepoId, work.sources)),
         triggers=attempt.triggers if attempt else (),
+        has_uncovered_folders=proof is not None and bool(proof.uncovered_folders),
     )
     return delivery, [text for text in (summary, tests, proof_text) if text]
 

@@ -15,6 +15,7 @@ from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
     MergeTestOutcome,
+    NamedFailures,
     find_last_test_entry,
     has_fault_since,
 )
@@ -83,6 +84,12 @@ async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMe
         if row.repository_id in caller.sees
     )
     unchecked, texts = build_unchecked_commands(calls, pull, report.unchecked_commands)
+    names = [calls.build_text(name, pull) for name in report.new_failures]
+    failures = NamedFailures(
+        names=tuple(name.id for name in names),
+        count=max(report.new_failure_count, len(names)),
+        sources=tuple(row.repo for row in files),
+    )
     request = find_merge_request(pull, caller.state)
     test = MergeTest(
         outcome=outcome,
@@ -94,8 +101,9 @@ async def record_merge_test(calls: Calls, caller: Caller, report: types.ReportMe
         commits_before_plan=tuple(
             (RepoId(repo), commit) for repo, commit in job.commits_before_plan if outcome is MergeTestOutcome.FAILED
         ),
+        failures=failures if names else None,
     )
-    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts)
+    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts, *names)
     return True
 
 
