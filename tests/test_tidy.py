@@ -61,6 +61,7 @@ NEVER_WRITTEN = {
 LIMIT_IN_SECONDS = r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
 LIMITS_IN_SECONDS = {
     "tests/runner/earlier_tests/test_extra_run.py": "the profile's time limit is what it tests",
+    "tests/runner/testing/test_red_bases.py": "the command never ends, so the profile's time limit always ends it",
     "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
     "tests/api/test_parked_command.py": "a minute of virtual time",
     "tests/api/test_slow_clients.py": "the test moves the clock, for clients that never go on",
