@@ -95,7 +95,9 @@ def select_commands(
         # The set-up must also work on the default branch, so that branch's own wins.
         projects += [project for project in found if not any(_is_same(project, other) for other in projects)]
         accepted_runs = {run for test in accepted.test for run in list_tool_runs(tracer.list_calls(test, branch))}
-        known = {(command.words, command.folder) for command in (*accepted.test, *(one.command for one in chosen))}
+        known = {
+            (command.words, command.folder) for command in (*accepted.test, *(earlier.command for earlier in chosen))
+        }
         candidates = [
             candidate
             for candidate in _list_candidates(files, found, has_program, tracer, branch)
@@ -218,9 +220,9 @@ def _is_covered(
     run: ToolRun, candidate: _Candidate, chosen: Sequence[_Candidate], accepted_runs: Collection[ToolRun]
 ) -> bool:
     """Return whether an accepted or chosen command does ``run`` of ``candidate`` already."""
-    runs = [*accepted_runs, *(other for one in chosen for other in one.runs)]
+    runs = [*accepted_runs, *(other for earlier in chosen for other in earlier.runs)]
     is_alike = ToolRun.has_same_tool if candidate.check.is_default else ToolRun.includes
-    defaults = [other for one in chosen if one.check.is_default for other in one.runs]
+    defaults = [other for earlier in chosen if earlier.check.is_default for other in earlier.runs]
     return any(is_alike(other, run) for other in runs) or any(map(run.has_same_tool, defaults))
 
 
