@@ -249,8 +249,7 @@ def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseC
 
 
 def _blame_set_up(failure: SetUpFailure) -> AttemptResult:
-    cause = f", since it has no access to {failure.unreadable}" if failure.unreadable else ""
-    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, f"{failure.detail}{cause}", failure.output)
+    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, failure.detail + failure.cause, failure.output)
 
 
 def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:

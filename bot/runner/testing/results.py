@@ -26,6 +26,11 @@ class SetUpFailure:
     unreadable: str = ""
     """The git dependency that the set-up had no access to, if that is the cause."""
 
+    @property
+    def cause(self) -> str:
+        """The clause that follows ``detail`` to say why the command has failed. It is empty if that is unknown."""
+        return f", since it has no access to {self.unreadable}" if self.unreadable else ""
+
 
 @dataclass(frozen=True, slots=True)
 class CommandRun:

@@ -20,8 +20,7 @@ def list_names(names: Sequence[str]) -> Iterator[str]:
 
 def explain_set_up_failure(failure: SetUpFailure) -> str:
     """Return the words for the terminal that say how a set-up command has failed, and name it."""
-    cause = f", since it has no access to {failure.unreadable}" if failure.unreadable else ""
-    return f"{failure.detail} (`{failure.label}`{cause})"
+    return f"{failure.detail} (`{failure.label}`{failure.cause})"
 
 
 def explain_failed_run(run: SuiteRun) -> str:
