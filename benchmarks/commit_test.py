@@ -17,9 +17,9 @@ from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.github.pulls import PullRequestClient, RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.wording import explain_failed_run
 from bot.toolchains.project_command import place_in_root

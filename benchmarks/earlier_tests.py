@@ -17,12 +17,12 @@ from tempfile import TemporaryDirectory
 from benchmarks.commit_test import REPOSITORY, build_tester
 from benchmarks.push_check import REPO, run_git
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.earlier_tests.check import EarlierTestsChecker, has_passed
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.github.pulls import RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
-from bot.runner.pulls import RemoteRepository
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, has_passed
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.project_command import place_in_root

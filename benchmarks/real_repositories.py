@@ -22,14 +22,14 @@ from bot.github.port import Call, GitHubAnswer
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, parse_repositories
 from bot.runner.agents.usable_programs import is_program_usable
-from bot.runner.command_proposals import fetch_proposal
 from bot.runner.folder import Folder
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import read_entries
+from bot.runner.github.pulls import RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
-from bot.runner.pulls import RemoteRepository
+from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.wording import explain_failed_run

@@ -17,9 +17,9 @@ from bot.runner.git.check import PublishRules
 from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.prompt import AttemptSituation, render_prompt
-from bot.runner.prompt_siblings import SiblingNote
-from bot.runner.pulls import PullRequestClient
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.prompts.siblings import SiblingNote
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.system.clock import wall_clock
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, Language, RepoName

@@ -19,17 +19,17 @@ from bot.features.runs.plan_review.arguments import PlanReviewOffer
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt.claim import CLAIM_LIFETIME_SECONDS
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
-from bot.runner.chores import ChoreWatcher
-from bot.runner.claim import CLAIM_LIFETIME_SECONDS
-from bot.runner.cleaning import FolderCleaner
-from bot.runner.disk_guard import DiskGuard
+from bot.runner.disk.cleaning import FolderCleaner
+from bot.runner.disk.guard import DiskGuard
+from bot.runner.jobs.chores import ChoreWatcher
+from bot.runner.jobs.kinds.plan_review import try_plan_review
+from bot.runner.jobs.kinds.planning import try_reading
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.plan_review.job import try_plan_review
-from bot.runner.reading.job import try_reading
+from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
-from bot.runner.saved_reports import post_overdue_reports
 from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10

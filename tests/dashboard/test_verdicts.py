@@ -28,7 +28,7 @@ from bot.record.proof import (
     ReviewFailure,
     ReviewFinding,
 )
-from bot.runner.description import Report, add_issue_section, render_section_marker, update_verdicts
+from bot.runner.publishing.description import Report, add_issue_section, render_section_marker, update_verdicts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.awareness.needs_harness import read_needs, view

@@ -17,13 +17,13 @@ from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github import RunnerGitHub
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import PullRequestClient
 from bot.runner.slots import AgentRunner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.vocabulary import Duration

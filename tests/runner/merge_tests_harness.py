@@ -10,7 +10,7 @@ from bot.features.runs.merge_test_arguments import OfferMergeTests
 from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
-from bot.runner.chores import ChoreWatcher
+from bot.runner.jobs.chores import ChoreWatcher
 from bot.vocabulary import RepoName
 from tests.runner.pins.harness import PLAN, PinnedPlan, open_pinned_plan
 from tests.toolchains.kits.kit import Kit, write_files

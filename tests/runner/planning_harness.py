@@ -9,7 +9,7 @@ from bot.cli.plans.drafting import send_to_running_bot
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.reading.job import try_reading
+from bot.runner.jobs.kinds.planning import try_reading
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.machine import RunnerMachine, open_machine

@@ -9,9 +9,9 @@ from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.freshness import NOT_READ_REASON, FreshnessTracker
 from bot.record.clients import AgentAttemptEnding
-from bot.runner import claim, judge
+from bot.runner.attempt import claim, judge
+from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.git.workspace import Workspace
-from bot.runner.work_tests import WorkTester
 from bot.vocabulary import RepoName
 
 pytestmark = pytest.mark.anyio

@@ -129,7 +129,7 @@ def test_runner_imports_neither_the_state_nor_the_orchestrator_package() -> None
 
     loaded = subprocess.check_output([sys.executable, "-c", code], encoding="utf-8").split()
 
-    assert "bot.runner.attempt" in loaded
+    assert "bot.runner.attempt.executor" in loaded
     assert [name for name in loaded if name.startswith(("bot.state", "bot.orchestrator"))] == []
 
 

@@ -6,7 +6,7 @@ from hashlib import sha256
 import pytest
 
 from bot.github.port import GitHubAnswer
-from bot.runner.command_proposals import fetch_proposal
+from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.toolchains.proposals.selection import CommandList
 from bot.vocabulary import RepoName
 

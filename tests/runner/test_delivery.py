@@ -13,10 +13,10 @@ from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
 from bot.record.proof import ModelReview, ReviewFinding
-from bot.runner.delivery import WorkEvidence, build_commit_message, open_or_update_pull
 from bot.runner.folder import Folder
+from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import PullRequestClient
+from bot.runner.publishing.delivery import WorkEvidence, build_commit_message, open_or_update_pull
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.agents.jobs import build_agent_job
 

@@ -16,7 +16,7 @@ from bot.features.runs.operations import CHORES, DROP, FOLLOW_DROP
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.chores import ChoreWatcher
+from bot.runner.jobs.chores import ChoreWatcher
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName

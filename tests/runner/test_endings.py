@@ -101,7 +101,7 @@ async def test_agent_is_stopped_before_its_claim_expires_when_the_bot_is_unreach
     lab.scripts.set(item, Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
     code = (
-        f"import runpy, bot.runner.claim as a; a.CLAIM_LIFETIME_SECONDS = {lasting}\n"
+        f"import runpy, bot.runner.attempt.claim as a; a.CLAIM_LIFETIME_SECONDS = {lasting}\n"
         "a.HEARTBEAT_INTERVAL_SECONDS = 0.2\n"
         "runpy.run_module('bot', run_name='__main__')"
     )
@@ -240,7 +240,7 @@ async def test_agent_start_is_reported_to_the_bot_before_the_first_regular_heart
     lab.scripts.set(lab.open("api", "Long"), Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
     code = (
-        "import runpy, bot.runner.claim as a; a.HEARTBEAT_INTERVAL_SECONDS = 600\n"
+        "import runpy, bot.runner.attempt.claim as a; a.HEARTBEAT_INTERVAL_SECONDS = 600\n"
         "runpy.run_module('bot', run_name='__main__')"
     )
     where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)

@@ -10,9 +10,9 @@ import pytest
 from bot.errors import Outage
 from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.github.port import Call, GitHubAnswer, NoAnswer
-from bot.runner import github as runner_github
-from bot.runner.github import RunnerGitHub
-from bot.runner.pulls import PullRequestClient
+from bot.runner.github import sender as runner_github
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
 from bot.system.network import proxies
 from bot.vocabulary import DAY, Instant, IssueRef, RepoName
 from tests.github.tiny_server import ReceivedRequest, Say, TinyServer

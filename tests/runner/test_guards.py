@@ -13,8 +13,8 @@ from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
-from bot.runner import claim
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt import claim
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName

@@ -17,13 +17,13 @@ from bot.features.runs.service import interruptions
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.runner import judge
-from bot.runner.description import Report, add_issue_section
+from bot.runner.attempt import judge
 from bot.runner.folder import Folder
 from bot.runner.git.clone import BareClone
 from bot.runner.git.push_errors import PullClosed
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.pulls import PullRequest, PullRequestClient
+from bot.runner.github.pulls import PullRequest, PullRequestClient
+from bot.runner.publishing.description import Report, add_issue_section
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown

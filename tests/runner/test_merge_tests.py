@@ -19,7 +19,7 @@ from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestOffer
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps
-from bot.runner.merge_tests import run_merge_test
+from bot.runner.jobs.kinds.merge_test import run_merge_test
 from bot.runner.slots import AgentRunner
 from bot.toolchains.project_command import place_in_root
 from tests.runner.merge_tests_harness import RENAMED, open_morning

@@ -14,7 +14,7 @@ from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
-from bot.runner.profile_changes import watch_profile
+from bot.runner.profiles.changes import watch_profile
 from bot.system import file_changes
 from bot.toolchains.project_command import place_in_root
 

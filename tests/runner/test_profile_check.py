@@ -11,7 +11,7 @@ import pytest
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.profile_check import check_agent, check_push_access
+from bot.runner.profiles.check import check_agent, check_push_access
 from bot.vocabulary import Permission, RepoName
 
 pytestmark = pytest.mark.anyio

@@ -13,7 +13,7 @@ from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.operations import CHORES, TOGETHER
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.chores import ChoreWatcher
+from bot.runner.jobs.chores import ChoreWatcher
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.vocabulary import RepoName

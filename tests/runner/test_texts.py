@@ -7,14 +7,14 @@ from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
 from bot.features.runs.arguments import RunnerJob
-from bot.runner.description import (
+from bot.runner.prompts.task import AttemptSituation, render_prompt
+from bot.runner.publishing.description import (
     Report,
     render_commit_subject,
     render_pull_description,
     render_pull_title,
     render_update_comment,
 )
-from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings

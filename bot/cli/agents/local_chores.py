@@ -7,9 +7,9 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import Misconfigured, Outage
 from bot.features.runs.chore import Chore
-from bot.runner.chores import ChoreWatcher
+from bot.runner.jobs.chores import ChoreWatcher
 from bot.runner.parts import RunnerEvent
-from bot.runner.recorded_profiles import load_recorded_profile
+from bot.runner.profiles.recorded import load_recorded_profile
 
 
 class LocalChores:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from bot.cli.agents.run_control import locate_runner_folder
 from bot.errors import Misconfigured
 from bot.record.merge_tests import MergeTestOffer
-from bot.runner.recorded_profiles import load_recorded_profile
+from bot.runner.profiles.recorded import load_recorded_profile
 
 
 def list_local_offers(environment: Mapping[str, str], tell: Callable[[str], None]) -> tuple[MergeTestOffer, ...]:

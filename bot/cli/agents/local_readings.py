@@ -11,9 +11,9 @@ from bot.cli.agents.runner_parts import open_runner_parts
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.operations import ENROLL
+from bot.runner.jobs.kinds.planning import try_reading
 from bot.runner.parts import RunnerParts
-from bot.runner.reading.job import try_reading
-from bot.runner.recorded_profiles import load_local_profile
+from bot.runner.profiles.recorded import load_local_profile
 
 
 @asynccontextmanager

@@ -35,7 +35,7 @@ from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
 from bot.runner.libraries.surroundings import preview_siblings
 from bot.runner.parts import RunnerParts
-from bot.runner.profile_changes import watch_profile
+from bot.runner.profiles.changes import watch_profile
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join

@@ -16,9 +16,9 @@ from bot.errors import Misconfigured
 from bot.record.plain import to_plain
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.program import Git, check_git_version
-from bot.runner.github import RunnerGitHub
-from bot.runner.profile_check import ProfileFinding, check_agent, check_push_access
-from bot.runner.pulls import PullRequestClient
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
+from bot.runner.profiles.check import ProfileFinding, check_agent, check_push_access
 from bot.vocabulary import RepoName
 
 

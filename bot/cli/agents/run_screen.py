@@ -16,7 +16,7 @@ from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait

@@ -23,9 +23,9 @@ from bot.runner.agents.profiles import (
     locate_accepted_tests,
 )
 from bot.runner.agents.usable_programs import is_program_usable
-from bot.runner.command_proposals import fetch_proposal
-from bot.runner.pulls import UnreadableRepository
-from bot.runner.recorded_profiles import list_likely_profile_names, load_local_profile
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.profiles.command_proposals import fetch_proposal
+from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.system.terminal import has_terminal
 from bot.toolchains.proposals.selection import CommandList, Selection
 from bot.vocabulary import RepoName
@@ -169,7 +169,7 @@ def _fetch_selections(
     """Fetch the proposal for each repository with the user's token, or the reason why it cannot be read."""
     if not accepted:
         return {}
-    from bot.runner.github import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
+    from bot.runner.github.sender import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
 
     settings = read_settings(environment, complete=False)
     refuse_token_redirect(settings, terminal.environment)

@@ -17,9 +17,9 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github import RunnerGitHub
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import PullRequestClient
 
 
 @asynccontextmanager

@@ -8,7 +8,7 @@ from bot.cli.agents.local_readings import open_reading_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
-from bot.runner.reading.job import try_reading
+from bot.runner.jobs.kinds.planning import try_reading
 from bot.system.tasks import cancel_and_wait
 
 POLL_INTERVAL_SECONDS = 0.25

@@ -14,7 +14,7 @@ from bot.features.preflight.report import BaseTest
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit
-from bot.runner.recorded_profiles import load_local_profile
+from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel_and_wait

@@ -13,7 +13,7 @@ from bot.features.preflight.report import CommandAction, CommandChange, CommandR
 from bot.features.preflight.texts import CommandsRefused, describe_search
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests
-from bot.runner.recorded_profiles import load_local_profile
+from bot.runner.profiles.recorded import load_local_profile
 from bot.system.tasks import cancel_and_wait
 
 

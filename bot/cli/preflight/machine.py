@@ -37,9 +37,9 @@ from bot.runner.folder import Folder
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.program import GitFailed
+from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import UnreadableRepository
-from bot.runner.recorded_profiles import load_recorded_profile
+from bot.runner.profiles.recorded import load_recorded_profile
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.vocabulary import RepoName
 

@@ -7,7 +7,7 @@ from bot.errors import Misconfigured
 from bot.features.merging.arguments import PlanPull
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
 from bot.runner.folder import Folder
-from bot.runner.recorded_profiles import load_recorded_profile
+from bot.runner.profiles.recorded import load_recorded_profile
 
 PLAIN_PROFILE_NAME = "checkout"
 """The name of the profile for a machine on which no runner has run. It has only the accepted commands."""

@@ -12,7 +12,7 @@ from bot.github.feedback import FeedbackReader
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.record.action import Reply
-from bot.runner.pulls import PullRequestClient
+from bot.runner.github.pulls import PullRequestClient
 from bot.vocabulary import InstallationId, Instant, IssueId, IssueRef, RepoId, RepoName
 
 INSTALLATION = InstallationId(1)

@@ -19,8 +19,8 @@ from bot.github.own.port import AttributingGitHub
 from bot.github.port import NoAnswer
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, classify_outcome
 from bot.github.writes.task import TimedOutcome
-from bot.runner.github import RunnerGitHub
-from bot.runner.pulls import UnreadableRepository
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.github.sender import RunnerGitHub
 from bot.vocabulary import FOREVER, Permission
 from tests.conformance.answers import item_checks, shapes
 from tests.conformance.answers.harness import ITEM, NOW, load_recordings

@@ -17,7 +17,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
 from bot.log.errors import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
-from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.text.skills import read_priority_from_labels
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import SimulationSettings

@@ -19,7 +19,7 @@ from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.record.payload import TextsErased
-from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.vocabulary import Visibility
 from tests.features.claims.harness import AGENTS, AgentHarness, build_grant
 from tests.features.split.split_harness import FIRST, WAZAA, SplitHarness, long

@@ -9,7 +9,7 @@ from bot.features.claims.tools.earlier_work import MAX_NOTES_PER_BLOCKER
 from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import ApiTokenGrant
-from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.vocabulary import RepoName, Visibility
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.features.claims.harness import AGENTS

@@ -8,7 +8,7 @@ import pytest
 from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputReader
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.agents.supervise import ProgramProgress, run_agent
-from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.vocabulary import Language
 from tests.runner.agents.jobs import build_agent_job, build_python_command
 

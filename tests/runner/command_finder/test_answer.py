@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from bot.runner.command_finder.answer import AnswerRules, InvalidCommands, read_found_commands
-from bot.runner.command_finder.prompt import FinderSituation, render_finder_prompt
+from bot.runner.jobs.command_finder.answer import AnswerRules, InvalidCommands, read_found_commands
+from bot.runner.jobs.command_finder.prompt import FinderSituation, render_finder_prompt
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
 

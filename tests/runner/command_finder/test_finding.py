@@ -16,7 +16,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SET, TAKE_READING
 from bot.features.runs.reading_arguments import TakeReading
 from bot.lab.runs.lab import PROFILE, TOKEN
-from bot.runner.command_finder.job import find_commands
+from bot.runner.jobs.command_finder.job import find_commands
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 

@@ -12,9 +12,9 @@ from bot.features.runs.drop_arguments import DropIssue
 from bot.features.runs.operations import CHORES, DROP
 from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
 from bot.record.proof import SuiteCounts
-from bot.runner.chores import ChoreWatcher
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.jobs.chores import ChoreWatcher
 from tests.runner.earlier_tests.harness import (
     ISSUE,
     UNITTEST,

@@ -9,7 +9,7 @@ import msgspec
 
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.pulls import PullRequest, RemoteRepository
+from bot.runner.github.pulls import PullRequest, RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"

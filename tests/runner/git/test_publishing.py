@@ -11,7 +11,7 @@ from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import ContentRefused, NeedsPerson, PullClosed
-from bot.runner.pulls import PullRequest
+from bot.runner.github.pulls import PullRequest
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Say, TinyServer

@@ -7,8 +7,8 @@ import pytest
 from bot.errors import Outage
 from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.github.port import Call, GitHubAnswer, Outcome
-from bot.runner.github import RunnerGitHub
-from bot.runner.pulls import PullRequest, PullRequestClient
+from bot.runner.github.pulls import PullRequest, PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
 from bot.vocabulary import Instant, IssueRef
 from tests.github.tiny_server import HangUp, ReceivedRequest, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN

@@ -14,7 +14,7 @@ from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.runner import judge
+from bot.runner.attempt import judge
 from bot.vocabulary import RepoName
 from tests.runner.git.origin import commit_files, run_git_command, write_files
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan

@@ -9,11 +9,11 @@ import pytest
 from bot.errors import UserMistake
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
+from bot.runner.github.pulls import RemoteRepository
 from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder, choose_default_folder, open_plan_folder
 from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.runner.plan_checkout.targets import CloneTarget
-from bot.runner.pulls import RemoteRepository
 from tests.runner.git.origin import ISOLATED_GIT_ENVIRONMENT, TOKEN, commit_files, run_git_command, write_files
 
 pytestmark = pytest.mark.anyio

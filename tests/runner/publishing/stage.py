@@ -14,13 +14,13 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github import RunnerGitHub
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
-from bot.runner.pulls import PullRequestClient
 from bot.runner.result import AttemptResult
 from bot.vocabulary import Duration
 

@@ -21,7 +21,7 @@ from bot.lab.sandbox import acts
 from bot.operations import TOOLS
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame import trial
-from bot.runner.profile_check import check_agent
+from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

@@ -9,7 +9,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST, NEXT
 from bot.lab.runs.lab import PROFILE
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt import AttemptExecutor
+from bot.runner.attempt.executor import AttemptExecutor
 from tests.runner.joining_harness import get_pull, run_git
 
 ITEM = "shop/api#1"

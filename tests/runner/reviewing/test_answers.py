@@ -9,7 +9,7 @@ from bot.errors import Misconfigured
 from bot.features.runs.reviews.answer import read_review_answer, verify_places
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.agents.profiles import load_profile
-from bot.runner.reviewing.prompt import ReviewMaterial, render_review_prompt
+from bot.runner.attempt.reviewing.prompt import ReviewMaterial, render_review_prompt
 from bot.text.agent_reports import split_off_objection
 
 

@@ -15,8 +15,11 @@ from bot.errors import Outage
 from bot.lab.runs.lab import TOKEN
 from bot.lab.sandbox.faults import ErrorStatus, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.routes import route_of
-from bot.runner import chores, github, joint_description, unclear_writes
 from bot.runner.git import clone
+from bot.runner.github import sender as github
+from bot.runner.github import unclear_writes
+from bot.runner.jobs import chores
+from bot.runner.publishing import joint_description
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
 

@@ -29,8 +29,8 @@ from bot.runner.agents.profiles import (
     load_accepted_tests,
     locate_accepted_tests,
 )
-from bot.runner.command_finder.answer import FoundCommands
-from bot.runner.recorded_profiles import list_likely_profile_names, load_local_profile
+from bot.runner.jobs.command_finder.answer import FoundCommands
+from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.system.terminal import format_command_line, has_terminal, shell_join
 
 _tell = partial(print_safe_text, err=True)

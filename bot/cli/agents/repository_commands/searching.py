@@ -12,8 +12,8 @@ from bot.cli.agents.repository_commands.base_results import (
 )
 from bot.features.preflight.report import CommandResult
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.command_finder.answer import FoundCommands
-from bot.runner.command_finder.job import find_commands
+from bot.runner.jobs.command_finder.answer import FoundCommands
+from bot.runner.jobs.command_finder.job import find_commands
 
 
 async def search_commands(

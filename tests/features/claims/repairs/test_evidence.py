@@ -13,7 +13,7 @@ from bot.features.claims.tools.pull_report import MAX_INBOX_REPORT_CHARS
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.runner.prompt import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, render_prompt
 from tests.features.claims.harness import find_operation
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 

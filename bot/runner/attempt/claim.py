@@ -1,0 +1,293 @@
+"""Keeps the claim of a running attempt: renews it, reports the agent's time and cost, and learns when to stop."""
+
+import asyncio
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+from msgspec import structs
+
+from bot.errors import Outage
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import BEAT, END
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.agents import supervise
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.attempt.transcript import TranscriptSender
+from bot.runner.folder import SavedAttempt, Stage
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.result import AttemptResult, PlannedPush
+from bot.system.tasks import wait_for
+
+HEARTBEAT_INTERVAL_SECONDS = 2.0
+STALE_POLL_INTERVAL_SECONDS = 1.0
+"""The pause between two requests that ask whether the bot has caught up with GitHub."""
+CLAIM_LIFETIME_SECONDS = 300
+"""A claim expires this long after the last heartbeat that the bot has stored.
+
+That stored heartbeat may already be a fifth of this time old.
+"""
+MAX_UNRENEWED_FRACTION = 0.7
+"""The agent is stopped once the bot has not answered for this fraction of the claim's lifetime.
+
+The rest of the time is needed for a last heartbeat and for ending the agent.
+"""
+_MENDING = "mending"
+
+
+def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[float, float | None]:
+    """Return the seconds and dollars that the attempt had used before this runner took it.
+
+    The saved state counts too, since the bot does not store each heartbeat.
+    """
+    if saved.token != job.token:
+        return job.seconds, job.dollars
+    dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
+    unsaved_seconds = HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
+    return max(job.seconds, saved.seconds + unsaved_seconds), dollars
+
+
+class AttemptClaim:
+    """The runner's side of the claim on an issue. It sends heartbeats, and tracks the attempt's stage, time and cost.
+
+    ``resize`` is called with the number of slots that the bot wants.
+    """
+
+    def __init__(
+        self, parts: RunnerParts, slot: int, job: runs.RunnerJob, resize: Callable[[int | None], None]
+    ) -> None:
+        self.job = job
+        self.stage: Stage = "prepare"
+        self.activity = "preparing"
+        """What the attempt is doing now, as the table of slots shows it."""
+        self.progress = supervise.ProgramProgress(self._on_agent_started)
+        self.trial_progress = supervise.ProgramProgress()
+        """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
+        self.transcript = TranscriptSender(parts, job)
+        self.is_publishing = False
+        self.unpublished_work_path = ""
+        """The path of the workspace once it may have unpublished work, and empty otherwise."""
+        self.stopped: asyncio.Future[AttemptResult] = asyncio.get_running_loop().create_future()
+        """A future that gets the attempt's result when the attempt is told to stop."""
+        self._parts = parts
+        self._slot = slot
+        self._resize = resize
+        self._secrets = parts.gather_secrets(job)
+        self._files = parts.folder.get_issue_files(job.item)
+        self._seconds_before, self._dollars_before = _compute_earlier_usage(job, self._files.read_saved_attempt())
+        self._has_agent_started = False
+        self._seconds_left = job.seconds_left
+        self._dollars_left = job.dollars_left
+        self._heartbeat_requested = asyncio.Event()
+
+    @property
+    def seconds_used(self) -> float:
+        """The time that the attempt has used. It is above 0 once an agent has started, so even a silent one
+        is charged.
+        """
+        agent_seconds = max(self.progress.alive, 0.001 if self._has_agent_started else 0)
+        return self._seconds_before + agent_seconds + self.trial_progress.alive
+
+    @property
+    def dollars_spent(self) -> float | None:
+        """The cost of the attempt so far, or None if an agent ran and has not reported its cost."""
+        if not self._has_agent_started:
+            return self._dollars_before
+        spent = self.progress.dollars
+        if spent is None:
+            return None
+        return spent + (self._dollars_before or 0) + (self.trial_progress.dollars or 0)
+
+    @property
+    def has_allowance(self) -> bool:
+        """Whether the attempt got time and money for an agent. Without, it may only publish finished work."""
+        return 0 not in (self.job.seconds_left, self.job.dollars_left)
+
+    @property
+    def may_run_agent_again(self) -> bool:
+        """Whether the last heartbeat left time and money. An agent that reported no cost may have spent it all."""
+        is_cost_assumed = self.dollars_spent is None and self._dollars_left is not None
+        return not is_cost_assumed and 0 not in (self._seconds_left, self._dollars_left)
+
+    @property
+    def was_given_back(self) -> bool:
+        """Whether the attempt was stopped because its agent asked a question or named a blocker."""
+        endings = AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED
+        return self.stopped.done() and self.stopped.result().ending in endings
+
+    @property
+    def _is_past_agent(self) -> bool:
+        return self.stage in ("judge", "push") or not self.has_allowance
+
+    def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
+        """Tell the attempt to stop with this ending, unless it is publishing.
+
+        A push that has begun is finished, together with its pull request.
+        """
+        if not (self.stopped.done() or self.is_publishing):
+            self.stopped.set_result(AttemptResult(ending, detail))
+
+    async def end(self, result: AttemptResult) -> None:
+        """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
+        await self.transcript.send_rest(timeout_seconds=2)
+        profile_name = self._parts.profile.name
+        token = self.job.token
+        pull = result.pull_request
+        request = runs.End(
+            profile_name,
+            token,
+            result.ending,
+            self.seconds_used,
+            self.dollars_spent,
+            pull,
+            self.transcript.tail,
+            result.broke_off,
+            result.give_back,
+            result.delivered if self.job.takes_delivery else None,
+            result.passed if self.job.takes_results else None,
+            result.failed_command if self.job.takes_results else None,
+        )
+        answer = await self._parts.bot.call_with_retry(END, request)
+        detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
+        if answer.assumed_dollars:
+            detail += (
+                f". The agent reported no cost, so ecos assumes ${answer.assumed_dollars:.2f}, "
+                "which is all that it was allowed to spend"
+            )
+        if self.unpublished_work_path and pull is None and self.unpublished_work_path not in detail:
+            detail += f". The work is kept in {self.unpublished_work_path}"
+        self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
+        # The bot may have been away until now, or much was left.
+        await self.transcript.send_rest(timeout_seconds=60)
+
+    def report_event(self, event: RunnerEvent) -> None:
+        """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""
+        job = self.job
+        event = replace(event, detail=self._secrets.mask(event.detail))
+        self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
+
+    def _on_agent_started(self) -> None:
+        self._has_agent_started = True
+        self._heartbeat_requested.set()  # the bot charges a lost runner only if it knows that the agent started
+        # A closed output is no fault of the agent: the next report raises it.
+        with suppress(OSError):
+            self.report_event(RunnerEvent(event="started"))
+
+    def should_wait_for_cost(self) -> bool:
+        """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
+        return self.was_given_back and self.dollars_spent is None and self.job.dollars_left is not None
+
+    async def renew_forever(self) -> None:
+        """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
+        renewed_at = time.monotonic()
+        while True:
+            with suppress(TimeoutError):
+                await wait_for(self._heartbeat_requested.wait(), HEARTBEAT_INTERVAL_SECONDS)
+            self._heartbeat_requested.clear()
+            if self.stage == "agent" or self.activity == _MENDING:
+                with suppress(OSError):  # the next stage reports it
+                    self._save_progress()
+            sent_at = time.monotonic()
+            try:
+                await wait_for(self._send_heartbeat(), CLAIM_LIFETIME_SECONDS / 20)
+                renewed_at = sent_at
+            except (Outage, TimeoutError):
+                if time.monotonic() - renewed_at > MAX_UNRENEWED_FRACTION * CLAIM_LIFETIME_SECONDS:
+                    self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
+
+    async def _send_heartbeat(
+        self, *, retry: bool = False, text_digest: str = "", push: PlannedPush | None = None
+    ) -> str:
+        """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
+
+        Return the reason why the bot's state is stale, or an empty string if it is not. An agent that has
+        finished is judged, even if it ended at its limit.
+        """
+        bot = self._parts.bot
+        progress = self.progress
+        heartbeat = runs.Beat(
+            self._parts.profile.name,
+            self.job.token,
+            self.seconds_used,
+            self.dollars_spent or None,
+            self.transcript.tail,
+            self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
+            text_digest,
+            push.passed if push and self.job.takes_results else None,
+        )
+        if push and self.job.takes_pushes:
+            heartbeat = structs.replace(heartbeat, pushing=push.work, broke_off=push.broke_off)
+        seconds_alive = progress.alive
+        spent = progress.dollars or 0
+        answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
+        self._resize(answer.slots)
+        self._seconds_left = answer.seconds_left
+        self._dollars_left = answer.dollars_left
+        if not answer.stop:  # a person may have raised a limit
+            progress.most_seconds = answer.seconds_left and seconds_alive + answer.seconds_left
+            progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
+        if answer.stop is AgentAttemptEnding.PUSH_FAILED:
+            if self.stage == "push":
+                raise Outage(answer.message)
+        elif answer.stop and not (answer.stop is AgentAttemptEnding.LIMIT and self._is_past_agent):
+            self.stop(answer.stop, answer.message)
+        return answer.stale
+
+    async def ensure_still_valid(self, push: PlannedPush | None = None) -> None:
+        """Raise CancelledError if the claim has ended, or the issue has changed since the work was done.
+
+        This first waits until the bot has caught up with GitHub. Before a push, it raises Outage if GitHub
+        does not show the issue. ``push`` is what the bot must know before that push.
+        """
+        text_digest = ""
+        if self.job.text_digest and self.stage in ("judge", "push"):
+            text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
+        stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest, push=push)
+        if stale_reason and not self.stopped.done():
+            self.report_event(RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}"))
+        while stale_reason and not self.stopped.done():
+            await asyncio.sleep(STALE_POLL_INTERVAL_SECONDS)
+            stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
+        if self.stopped.done():
+            raise asyncio.CancelledError
+
+    def begin_stage(self, stage: Stage, activity: str) -> None:
+        """Enter ``stage`` and save it, so that a runner that is killed can resume there."""
+        self.stage = stage
+        self.activity = activity
+        self._save_progress()
+
+    def begin_mending(self, job: LaunchJob) -> LaunchJob:
+        """Count the agent's next run on top of its first, and return ``job`` with the time and money that are left.
+
+        The stage is ``judge``, so that a limit or a restart ends only this run, and the tested work is published.
+        """
+        self._seconds_before = self.seconds_used
+        self._dollars_before = self.dollars_spent
+        self._has_agent_started = False
+        self.trial_progress.alive = 0
+        self.trial_progress.dollars = None
+        self.progress = supervise.ProgramProgress(self._on_agent_started)
+        self.begin_stage("judge", _MENDING)
+        minutes = None if self._seconds_left is None else self._seconds_left / 60
+        return replace(job, minutes=minutes, dollars=self._dollars_left)
+
+    def end_mending(self) -> None:
+        """Charge a mend that reported no cost all that it was allowed to spend.
+
+        The bot cannot do that, since it takes the cost of the first run for that of the attempt.
+        """
+        allowance = self.progress.most_dollars
+        if self._has_agent_started and self.progress.dollars is None and allowance:
+            self.progress.dollars = allowance
+            detail = f"The mend of {self.job.item} reported no cost, so ecos assumes ${allowance:.2f}"
+            self.report_event(RunnerEvent(event="notice", detail=detail))
+        self.begin_stage("judge", "testing")
+
+    def _save_progress(self) -> None:
+        dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
+        if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
+            dollars = (self._dollars_before or 0) + self.progress.most_dollars
+        saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)
+        self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

@@ -1,0 +1,256 @@
+"""Checks and tests the work in a workspace, has it reviewed, and publishes it."""
+
+import time
+from dataclasses import replace
+
+from bot.errors import Outage
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.pin_arguments import PassedTests
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
+from bot.runner.attempt.branch_lock import PlanBranchLock
+from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.reviewing.mending import MendingRound
+from bot.runner.attempt.reviewing.reviewer import WorkReviewer
+from bot.runner.attempt.work_tests import PassedWork, WorkTester
+from bot.runner.folder import Stage
+from bot.runner.git.changes import CheckedChanges
+from bot.runner.git.push_errors import ContentRefused
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.publishing.delivery import (
+    WorkEvidence,
+    build_commit_message,
+    describe_delivery,
+    keep_report,
+    open_or_update_pull,
+)
+from bot.runner.result import AttemptResult, PlannedPush
+
+MAX_PUSH_TRIES = 3
+"""How often the work is tested and a push is tried while people keep changing the branch."""
+LONG_PUSH_SECONDS = 60
+"""After a longer push the machine may have slept, so the issue is checked again before its pull request is opened."""
+MAX_JOINT_PUSH_TRIES = 20
+"""How often the work is tested and a push is tried on a plan's branch, to which other machines push too."""
+MENDING_TRIES = 2
+"""The further tries with a reviewer: one for the author's mend, and one for the work from before it."""
+
+
+class WorkJudge:
+    """Checks, tests and publishes the work of one attempt."""
+
+    def __init__(
+        self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester, branch_lock: PlanBranchLock
+    ) -> None:
+        self._parts = parts
+        self._claim = claim
+        self._tester = tester
+        self._branch_lock = branch_lock
+        self._job = claim.job
+        self._files = parts.folder.get_issue_files(claim.job.item)
+        self._reviewer = WorkReviewer(parts, claim)
+        self._round = MendingRound(parts, claim, tester)
+
+    async def clean_up_interrupted_review(self, workspace: Workspace) -> None:
+        """End the reviewer, or take back the half-done mend, that a stopped or killed runner has left."""
+        await self._reviewer.end_leftover_processes(workspace)
+        await self._round.take_back_if_interrupted(workspace)
+
+    async def judge_work(
+        self,
+        workspace: Workspace,
+        context: ContextReport,
+        collected: CheckedChanges | None = None,
+        *,
+        passed_before: bool = False,
+        may_merge: bool = True,
+    ) -> AttemptResult:
+        """Check, test and publish the work, and start over if the branch changes on GitHub meanwhile.
+
+        ``passed_before`` means that the work needs no agent, and may be on GitHub already. With
+        ``may_merge``, a repair that changed nothing publishes a clean merge of a newer base.
+        """
+        stage: Stage = "push" if passed_before else "judge"
+        self._claim.begin_stage(stage, "testing")
+        tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
+        if self._parts.profile.reviewer_profile:
+            tries += MENDING_TRIES
+        try:
+            for _ in range(tries):
+                await self._branch_lock.acquire(workspace)
+                self._claim.begin_stage(stage, "testing")
+                changes = collected or await workspace.collect_changes()
+                collected = None
+                result = await self._judge_changes(
+                    workspace, context, changes, passed_before=passed_before, may_merge=may_merge
+                )
+                if result:
+                    return result
+        except ContentRefused as refusal:
+            self._claim.is_publishing = False
+            await self._claim.ensure_still_valid()
+            return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
+        finally:
+            await self._branch_lock.release()
+        raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
+
+    async def _judge_changes(
+        self,
+        workspace: Workspace,
+        context: ContextReport,
+        changes: CheckedChanges,
+        *,
+        passed_before: bool,
+        may_merge: bool,
+    ) -> AttemptResult | None:
+        """Check, test and publish ``changes`` once, and return the result.
+
+        Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
+        """
+        job = self._job
+        self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.findings else ""
+        workspace.raise_for_findings(changes)
+        is_idle = bool(job.turn) and not (changes.edited or passed_before)
+        has_work = bool(changes.files)
+        if job.joint and not job.turn:
+            # The files on the plan's branch may all be those of other issues.
+            has_work = changes.edited or job.number in workspace.joined_issues
+        if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
+            await self._claim.ensure_still_valid()  # it may have asked a question
+            return self._report_no_change()
+        try:
+            if job.joint and await workspace.rebase_onto_newest_tip():
+                return None
+        except Outage as outage:  # The work has passed its check, so the agent is not the cause.
+            return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
+        result = await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
+        is_published = result is not None and result.delivered is not None
+        return result._replace(broke_off=True) if result and is_published and is_idle else result
+
+    async def _test_and_publish(
+        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, is_idle: bool
+    ) -> AttemptResult | None:
+        """Build the commit, test it, have it reviewed and push it. Return None if the work must be judged again."""
+        job = self._job
+        surroundings = await self._tester.place_surroundings(workspace)
+        ignored = await workspace.find_ignored_sources()
+        needs_only_tests = self._needs_only_tests(changes)
+        message = build_commit_message(self._parts, job)
+        commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
+        passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
+        if isinstance(passed, AttemptResult):
+            return None if await self._round.take_back(workspace, passed.detail) else passed
+        self._round.keep_mend()
+        if needs_only_tests:
+            detail = f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
+            result: AttemptResult | None = AttemptResult(
+                AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
+            )
+        else:
+            review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
+            if review and changes.edited and await self._round.is_due(review):
+                await self._branch_lock.release()
+                await self._round.run(workspace, surroundings, context, review)
+                return None
+            is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
+            evidence = replace(
+                await self._gather_evidence(workspace, ignored, passed),
+                review=review,
+                merged_onto=workspace.head_commit if is_clean_merge else "",
+            )
+            await self._confirm_push(workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle)
+            own_commit = commit or workspace.published_commit
+            keep_report(self._parts, job, workspace, context, evidence, commit=own_commit)
+            result = await self._publish(workspace, changes, commit, context, evidence)
+        return result and result._replace(passed=self._describe_pass(workspace, workspace.head_commit, passed))
+
+    def _describe_pass(self, workspace: Workspace, commit: str, passed: PassedWork) -> PassedTests | None:
+        if not self._parts.profile.test_commands_for(self._job.repository):
+            return None
+        return passed.judgement.describe_pass(
+            passed.surroundings, commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
+        )
+
+    def _needs_only_tests(self, changes: CheckedChanges) -> bool:
+        """Return whether only a dependency has changed, and no agent has worked since the last report."""
+        has_agent_worked = changes.edited or bool(self._files.read_saved_attempt().text_digest)
+        return self._job.needs_repair == ("dependency-changed",) and not has_agent_worked
+
+    def _report_no_change(self) -> AttemptResult:
+        """Return the result for an agent that changed nothing.
+
+        The agent's summary, which may say why, is passed on to the log and to the next prompt.
+        """
+        summary = self._parts.get_agent_summary(self._job).read_text(self._job.turn)
+        summary = self._parts.gather_secrets(self._job).mask(summary)[:TAIL_CHARACTERS]
+        if summary:
+            add_to_log(self._files.log, f"--- its summary:\n{summary}")
+        return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed", summary)
+
+    async def _gather_evidence(
+        self, workspace: Workspace, ignored: tuple[str, ...], passed: PassedWork
+    ) -> WorkEvidence:
+        stand_ins = passed.surroundings.stand_ins
+        return WorkEvidence(
+            broke_off=self._files.read_saved_attempt().broke_off,
+            ignored=ignored,
+            template="" if self._job.turn else await workspace.read_pull_template(),
+            stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
+            only_in_workspace=passed.only_in_workspace,
+            undone_edits=workspace.undone_edits,
+            earlier_tests=passed.earlier_tests,
+            comparison=passed.comparison,
+            uncovered_folders=passed.uncovered_folders,
+            test_output=passed.test_output,
+        )
+
+    async def _confirm_push(
+        self, workspace: Workspace, commit: str, passed: PassedWork, evidence: WorkEvidence, *, broke_off: bool
+    ) -> None:
+        """Make sure that the work is still wanted, and tell the bot of it. ``commit`` is empty if GitHub has it.
+
+        The bot must know of the work before the push, since it may never hear how this attempt ends.
+        """
+        self._claim.begin_stage("push", "pushing")
+        work = describe_delivery(self._parts, self._job, workspace, commit or workspace.published_commit, evidence)
+        result = self._describe_pass(workspace, commit or workspace.head_commit, passed)
+        await self._claim.ensure_still_valid(PlannedPush(work, result, broke_off))
+        saved = self._files.read_saved_attempt()
+        self._files.save_attempt(replace(saved, is_announced=self._job.takes_pushes))
+
+    async def _publish(
+        self, workspace: Workspace, changes: CheckedChanges, commit: str, context: ContextReport, evidence: WorkEvidence
+    ) -> AttemptResult | None:
+        """Push the changes, and open or update the pull request.
+
+        Return None if the branch has changed on GitHub or a refused mend was taken back: tests are due again.
+        """
+        self._claim.is_publishing = True  # From here on, stop() lets the push finish.
+        checked_at = time.time()
+        try:
+            is_pushed = await workspace.publish(changes, commit)
+        except ContentRefused as refusal:
+            if not await self._round.take_back_refused(workspace, str(refusal)):
+                raise
+            is_pushed = False
+        if not is_pushed:
+            self._claim.is_publishing = False
+            return None
+        if time.time() - checked_at > LONG_PUSH_SECONDS:
+            self._claim.is_publishing = False
+            await self._claim.ensure_still_valid()
+            self._claim.is_publishing = True
+        pull = await open_or_update_pull(self._parts, self._job, workspace, context, evidence)
+        detail = f"{'opened' if pull.created else 'updated'} {self._job.repository}#{pull.number}"
+        if evidence.broke_off:
+            detail += ", although the agent broke off"
+        if evidence.only_in_workspace:
+            detail += ". It was tested only in the agent's workspace, since the base fails in a fresh checkout too"
+        return AttemptResult(
+            AgentAttemptEnding.PULL_REQUEST,
+            detail,
+            pull_request=pull.number,
+            broke_off=evidence.broke_off,
+            delivered=describe_delivery(self._parts, self._job, workspace, workspace.published_commit, evidence),
+        )

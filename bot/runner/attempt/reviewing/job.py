@@ -1,0 +1,109 @@
+"""Lets a reviewer's agent examine one commit in a checkout of its own, and takes its answer."""
+
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.arguments import RunnerJob
+from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview
+from bot.runner.agents.launch import LaunchJob, list_secret_values
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.attempt.reviewing.agent_files import reset_agent_files
+from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
+from bot.runner.attempt.reviewing.change import ReviewedChange, count_lines, read_change
+from bot.runner.attempt.reviewing.prompt import DIFF_FILE, ReviewMaterial, render_review_prompt
+from bot.runner.attempt.work_tests import PassedWork
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.program import Git
+from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.reading.agent import ReadingAgent
+from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.system.files import remove_tree
+from bot.text.criteria import list_criteria
+from bot.vocabulary import Language
+
+
+def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
+    """Return an author's ``job`` for ``reviewer``: without a token, and without the folder that has the summary."""
+    return replace(
+        job,
+        profile=reviewer,
+        folder=job.folder / "review",
+        variables={},
+        tokens=tuple(list_secret_values(job.profile, job.environment, job.tokens)),
+    )
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReviewJob:
+    """One review of ``commit``, which has the files of ``workspace``."""
+
+    parts: RunnerParts
+    job: RunnerJob
+    reviewer: AgentLaunchProfile
+    workspace: Workspace
+    commit: str
+    passed: PassedWork
+    context: ContextReport
+    first_review: ModelReview | None
+
+    @property
+    def _git(self) -> Git:
+        return self.parts.workspaces.get_clone(self.workspace.remote).git
+
+    async def run(self, agent: ReadingAgent) -> ModelReview:
+        """Return the review, with verified places. Raises NotReviewed, CannotStart, Outage and OSError."""
+        workspace = self.workspace
+        surroundings = self.passed.surroundings
+        change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
+        base = BaseCommit(self.job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, self.commit, base)
+        files = self.parts.folder.get_issue_files(self.job.item)
+        tester = CommitTester(self.parts, files, files.log)
+        async with tester.check_out(target, surroundings) as (checkout, set_up_job):
+            launch_job = hand_to_reviewer(set_up_job, self.reviewer)
+            failure = await run_set_up(set_up_job, surroundings)
+            reset_files = await reset_agent_files(checkout)
+            _write_diff(launch_job.workspace / DIFF_FILE, launch_job.secrets.mask(change.diff))
+            material = replace(
+                self._gather_material(change, set_up_job),
+                is_set_up=failure is None,
+                reset_files=reset_files[:MAX_PROOF_ROWS],
+            )
+            return await ask_until_valid(
+                agent,
+                launch_job,
+                task=render_review_prompt(material),
+                answer_file=material.answer_file,
+                criteria=material.criteria,
+                count_lines=partial(count_lines, self._git, change),
+            )
+
+    def _gather_material(self, change: ReviewedChange, set_up_job: LaunchJob) -> ReviewMaterial:
+        return ReviewMaterial(
+            item=self.job.item,
+            context=self.context,
+            criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
+            diff=change.diff,
+            start=change.start,
+            tests="; ".join(set_up_job.describe_test_commands()),
+            proof=CommitProof(
+                self.passed.earlier_tests,
+                self.passed.test_output,
+                comparison=self.passed.comparison,
+                uncovered_folders=self.passed.uncovered_folders,
+            ),
+            siblings=self.passed.surroundings.describe_for_agent(),
+            first_review=self.first_review,
+            answer_file=name_answer_file(),
+            language=Language(self.job.language),
+        )
+
+
+def _write_diff(path: Path, diff: str) -> None:
+    remove_tree(path.parent)  # The author may have committed a link there.
+    path.parent.mkdir()
+    path.write_bytes(diff.encode(errors="replace"))

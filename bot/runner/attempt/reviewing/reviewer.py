@@ -1,0 +1,126 @@
+"""Decides whether a tested commit needs a review, and remembers the reviews until the work is published."""
+
+from contextlib import suppress
+
+from bot import frozen
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.claims.tools.arguments import ContextReport
+from bot.record.proof import ModelReview, ReviewFailure
+from bot.runner.agents import launch, supervise
+from bot.runner.agents.log import add_to_log
+from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.reviewing.booking import BookedReview, NotReviewed
+from bot.runner.attempt.reviewing.job import ReviewJob, hand_to_reviewer
+from bot.runner.attempt.reviewing.prompt import list_complaints
+from bot.runner.attempt.work_tests import PassedWork
+from bot.runner.blame.trial import prepare_trial
+from bot.runner.git.changes import CheckedChanges
+from bot.runner.git.check import is_workflow_file
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.saved_reviews import SavedReviews
+
+MAX_REVIEWS = 3
+"""The reviews of one attempt: one before the author's round, one after it, and one for a branch that has moved."""
+
+
+class WorkReviewer:
+    """Has the work of one attempt reviewed. No failure of the reviewer ends the attempt."""
+
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim) -> None:
+        self._parts = parts
+        self._claim = claim
+        self._job = claim.job
+        self._files = parts.folder.get_issue_files(claim.job.item)
+        self._review_count = 0
+
+    async def end_leftover_processes(self, workspace: Workspace) -> None:
+        """End a reviewer that a killed runner has left."""
+        profile = self._parts.profile.reviewer_profile or self._parts.profile
+        job = hand_to_reviewer(self._parts.build_launch_job(self._job, workspace), profile)
+        with suppress(launch.CannotStart):
+            await supervise.end_leftover_processes(job)
+            await supervise.end_leftover_processes(prepare_trial(job))
+
+    async def review_commit(
+        self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, commit: str, passed: PassedWork
+    ) -> ModelReview | None:
+        """Return the review of ``commit``, which has ``changes``, or None if none is due."""
+        reviewer = self._parts.profile.reviewer_profile
+        # The runner never pushes a change of a workflow.
+        if reviewer is None or any(map(is_workflow_file, changes.unpublished)):
+            return None
+        git = self._parts.workspaces.get_clone(workspace.remote).git
+        tree = (await git("rev-parse", changes.tree)).strip()
+        saved = self._read_reviews()
+        if saved.tree != tree or saved.is_objection_unread:
+            if not changes.edited:  # No agent wrote a clean merge of the base.
+                return None
+            job = ReviewJob(
+                parts=self._parts,
+                job=self._job,
+                reviewer=reviewer,
+                workspace=workspace,
+                commit=commit,
+                passed=passed,
+                context=context,
+                first_review=saved.answered,
+            )
+            await self._review_and_save(job, saved, tree)
+        objection = saved.answered.objection if saved.answered else ""
+        return saved.newest and frozen.replace(
+            saved.newest,
+            objection=objection,
+            had_round=saved.answered is not None,
+            seconds=saved.seconds,
+            dollars=saved.dollars or None,
+        )
+
+    def _read_reviews(self) -> SavedReviews:
+        saved = self._files.read_saved_attempt().reviews
+        if saved and (saved.turn, saved.text_digest) == (self._job.turn, self._job.text_digest):
+            return saved
+        return SavedReviews(self._job.turn, self._job.text_digest)
+
+    async def _review_and_save(self, job: ReviewJob, saved: SavedReviews, tree: str) -> None:
+        await self._claim.ensure_still_valid()
+        # The work has passed, so an attempt after a stop needs no author for it.
+        self._files.update_attempt(unpushed_turn=self._job.turn, failure="", output="")
+        self._claim.activity = "reviewing"
+        add_to_log(self._files.log, f"=== {job.reviewer.name} reviews {job.commit[:12]}")
+        booked = BookedReview(self._parts, self._claim, job.reviewer)
+        # A reviewer without a wrapper can find the workspace.
+        async with job.workspace.discard_test_writes():
+            try:
+                review = await self._try_review(booked, job)
+                # If only an objection was to be read, a failure leaves the first verdict standing.
+                if not (review.failure and saved.tree == tree):
+                    saved.newest = review
+                saved.tree = tree
+                saved.is_objection_unread = False
+            finally:
+                saved.seconds += booked.agent.seconds_used
+                spent = booked.agent.dollars_to_charge
+                saved.dollars = None if spent is None or saved.dollars is None else saved.dollars + spent
+                self._files.update_attempt(reviews=saved)
+
+    async def _try_review(self, booked: BookedReview, job: ReviewJob) -> ModelReview:
+        """Return the review, or why there is none."""
+        self._review_count += 1
+        if self._review_count > MAX_REVIEWS:
+            return self._report_failure(job, ReviewFailure.LIMIT, "its branch moves after each review")
+        try:
+            review = await booked.run(job.run)
+        except NotReviewed as error:
+            return self._report_failure(job, error.failure, str(error))
+        except (Misconfigured, Outage, UserMistake, OSError) as error:
+            return self._report_failure(job, ReviewFailure.FAILED, str(error))
+        complaints = "\n".join(list_complaints(review)) or "none"
+        add_to_log(self._files.log, f"--- the reviewer's complaints:\n{complaints}")
+        return review
+
+    def _report_failure(self, job: ReviewJob, failure: ReviewFailure, reason: str) -> ModelReview:
+        detail = f"{job.reviewer.name} has not reviewed {self._job.item}: {reason}"
+        add_to_log(self._files.log, self._parts.gather_secrets(self._job).mask(detail))
+        self._claim.report_event(RunnerEvent(event="notice", detail=detail))
+        return ModelReview(job.reviewer.name, failure)

@@ -1,0 +1,261 @@
+"""Sets the workspace of an attempt up, and tests the commit that would publish its work."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, EarlierTestsCheck
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import add_to_log
+from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.blame.failure_judge import FailureJudge
+from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.siblings import SiblingFetcher
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.result import AttemptResult
+from bot.runner.testing.baselines import Baseline, prepare_base_before_plan, recall_base, run_suite_on_base
+from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.runner.testing.comparison import NewFailure, compare_runs
+from bot.runner.testing.earlier_tests.runs import ExtraRuns
+from bot.runner.testing.earlier_tests.work_check import WorkChecker
+from bot.runner.testing.judging import CommitJudge, Judgement
+from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.uncovered_folders import read_uncovered_folders
+from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures, list_names
+from bot.toolchains.suites.conventions import RunReport
+
+
+@dataclass(frozen=True, slots=True)
+class PassedWork:
+    """Says that the work has no new failure, or that the profile has no tests for it."""
+
+    surroundings: Surroundings
+    judgement: Judgement = Judgement(SuiteRun())
+    only_in_workspace: bool = False
+    earlier_tests: EarlierTestsCheck | None = None
+    """``None`` without a test command, and if a repair has no commit to publish."""
+    comparison: BaseComparison | None = None
+    uncovered_folders: tuple[str, ...] = ()
+
+    @property
+    def test_output(self) -> str:
+        """The end of what the commit's own tests wrote."""
+        return self.judgement.run.output
+
+
+class WorkTester:
+    """Runs the set-up and the tests of one attempt."""
+
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim, blame: FailureJudge) -> None:
+        self._parts = parts
+        self._claim = claim
+        self._blame = blame
+        self._job = claim.job
+        files = parts.folder.get_issue_files(claim.job.item)
+        self._commit_tester = CommitTester(parts, files, files.log)
+        is_retest = "dependency-changed" in claim.job.needs_repair
+        self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
+
+    async def place_surroundings(self, workspace: Workspace) -> Surroundings:
+        """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
+        siblings = await self._siblings.fetch(workspace.issues)
+        surroundings = await gather_surroundings(
+            self._parts, self._job.repository, workspace.remote, workspace.commit_to_set_up, siblings
+        )
+        await workspace.place_siblings(siblings, [row.sibling for row in surroundings.stand_ins])
+        return surroundings
+
+    def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
+        return surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
+
+    async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
+        """Run the set-up and link the stand-ins if that is due. Return a result only if that fails."""
+        job = self.build_launch_job(workspace, surroundings)
+        await workspace.write_dependency_files(surroundings.served_copies, job.link.files)
+        if not (workspace.needs_setup and job.setup_commands):
+            return None
+        self._claim.activity = "setting up"
+        await workspace.begin_set_up()
+        failure = await run_set_up(job, surroundings)
+        if failure is None:
+            await workspace.finish_set_up()
+            return None
+        await workspace.undo_set_up()
+        return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
+
+    async def list_old_failures(self, workspace: Workspace) -> list[str]:
+        """Return lines that name what is known to fail before the work, and need not pass. Nothing is run."""
+        # After a failed test of the merge, what the plan has broken on the base must pass too.
+        if self._parts.profile.tests_first or self._job.commits_before_plan:
+            return []
+        run = await self._recall_start(workspace, self._find_branch_tip(workspace))
+        return [*list_names(list_known_failures(run))] if run and run.can_be_compared else []
+
+    async def test_commit(
+        self, workspace: Workspace, commit: str, surroundings: Surroundings
+    ) -> PassedWork | AttemptResult:
+        """Test ``commit``, which has the workspace's files, in a fresh checkout. Return a result if that fails."""
+        profile = self._parts.profile
+        repository = self._job.repository
+        if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
+            return PassedWork(surroundings)
+        target = self._build_target(workspace, commit)
+        judgement = await CommitJudge(
+            self._commit_tester,
+            target,
+            surroundings,
+            must_pass=profile.tests_first,
+            other_baselines=(
+                partial(self._prepare_branch_tip, workspace, surroundings),
+                partial(
+                    prepare_base_before_plan,
+                    self._parts,
+                    target.base,
+                    self._commit_tester.log,
+                    dict(self._job.commits_before_plan),
+                ),
+            ),
+        ).judge()
+        run = judgement.run
+        extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace)
+        if run.has_passed:
+            return await self._describe_pass(judgement, extra_runs)
+        await self._claim.ensure_still_valid()
+        if failure := run.set_up_failure:
+            return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
+        if await self._may_need_workspace(judgement, target) and (result := await self._test_in_workspace(extra_runs)):
+            return result
+        new_failures = judgement.comparison.new_failures
+        if judgement.is_acceptable:
+            return await self._describe_pass(judgement, extra_runs)
+        if not new_failures and judgement.base_run:
+            fault = self._blame.judge_base_without_result(workspace, judgement.base_run)
+            return fault or _blame_tests(compare_runs(SuiteRun(), run).new_failures)
+        return _blame_tests(new_failures)
+
+    def _build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
+        base = self._blame.get_base(workspace)
+        return CheckoutTarget(name_test_checkout(self._job.number), workspace.branch, commit, base)
+
+    def _find_branch_tip(self, workspace: Workspace) -> CheckoutTarget | None:
+        """Return the published commit that the work adds to, unless the base or a revert comes in with the work."""
+        tip = workspace.head_commit
+        if tip in ("", workspace.base_commit) or workspace.merges_base or workspace.issue_to_revert:
+            return None
+        return self._build_target(workspace, tip)
+
+    async def _prepare_branch_tip(self, workspace: Workspace, surroundings: Surroundings) -> Baseline | None:
+        """Return the branch's tip as a baseline, so that what earlier commits have mended stays mended."""
+        tip = self._find_branch_tip(workspace)
+        return Baseline(self._commit_tester, tip, surroundings, f"{tip.branch} before this work") if tip else None
+
+    async def _recall_start(self, workspace: Workspace, tip: CheckoutTarget | None) -> SuiteRun | None:
+        """Return the last known result of the branch's ``tip``, or else that of the base."""
+        known = await self._commit_tester.recall(tip, None) if tip else None
+        return known.run if known else await recall_base(self._commit_tester, self._blame.get_base(workspace))
+
+    async def _may_need_workspace(self, judgement: Judgement, target: CheckoutTarget) -> bool:
+        """Return whether nothing passes in a fresh checkout, and that is not the work's doing."""
+        if any(command.checks_something for command in judgement.run.commands):
+            return False
+        if not self._parts.profile.tests_first:
+            return not judgement.comparison.new_failures
+        base_run = await run_suite_on_base(self._parts, target.base, self._commit_tester.log, with_tests=True)
+        return not any(command.checks_something for command in base_run.commands)
+
+    async def _test_in_workspace(self, extra_runs: ExtraRuns) -> PassedWork | AttemptResult | None:
+        """Test the work where the agent did it, since the tests may need what it installed, or ignored files.
+
+        Return ``None`` if they fail there too.
+        """
+        workspace = extra_runs.workspace
+        surroundings = extra_runs.surroundings
+        add_to_log(self._commit_tester.log, "=== the agent's workspace, since nothing passes in a fresh checkout")
+        if result := await self.set_up_workspace(workspace, surroundings):
+            return result
+        job = self.build_launch_job(workspace, surroundings)
+        async with workspace.discard_test_writes():
+            run = await self._commit_tester.run_in_workspace(extra_runs.target, job)
+        if not run.has_passed:
+            return None
+        return await self._describe_pass(Judgement(run), replace(extra_runs, workspace_job=job))
+
+    async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:
+        """Return the result of acceptable work, together with what the earlier tests say."""
+        only_in_workspace = extra_runs.workspace_job is not None
+        # On a plan's branch, what earlier issues have mended is not this one's merit.
+        tip = self._find_branch_tip(extra_runs.workspace) if self._job.joint and not self._job.turn else None
+        start = None if only_in_workspace else await self._recall_start(extra_runs.workspace, tip)
+        check = await self._check_earlier_tests(judgement.run, extra_runs)
+        if check and check.changed_files and not check.agent_reason:
+            summary = self._parts.get_agent_summary(self._job)
+            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn))
+        return PassedWork(
+            extra_runs.surroundings,
+            judgement,
+            only_in_workspace=only_in_workspace,
+            earlier_tests=check,
+            comparison=_summarize_for_review(judgement, start),
+            uncovered_folders=await self._find_uncovered_folders(extra_runs) if check else (),
+        )
+
+    async def _find_uncovered_folders(self, extra_runs: ExtraRuns) -> tuple[str, ...]:
+        workspace = extra_runs.workspace
+        is_built = extra_runs.target.commit != workspace.commit
+        return await read_uncovered_folders(
+            git=self._parts.workspaces.get_clone(workspace.remote).git,
+            commit=extra_runs.target.commit if is_built else workspace.published_commit,
+            commands=self._parts.profile.test_commands_for(self._job.repository),
+        )
+
+    async def _check_earlier_tests(self, run: SuiteRun, extra_runs: ExtraRuns) -> EarlierTestsCheck | None:
+        job = self._job
+        workspace = extra_runs.workspace
+        if not self._parts.profile.test_commands_for(job.repository):
+            return None
+        report = run.report_without_failed
+        if extra_runs.target.commit != workspace.commit:
+            return await WorkChecker(job, extra_runs, extra_runs.target.commit, run, report).check()
+        # No commit was built, since GitHub has the work already.
+        commit = workspace.published_commit
+        push = job.earlier_push if job.earlier_push and job.earlier_push.commit == commit else None
+        if push and push.proof and push.proof.earlier_tests:
+            return push.proof.earlier_tests
+        if job.turn and not push:
+            return None
+        is_tested = commit == workspace.commit  # Other issues may have joined since.
+        report = report if is_tested or report.had_no_test else RunReport()
+        return await WorkChecker(job, extra_runs, commit, run, report).check()
+
+
+def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseComparison | None:
+    """Return the bounded part of ``judgement`` that people see. ``start`` is the run before the work, if known."""
+    old_failures = judgement.comparison.old_failures
+    mended = compare_runs(start, judgement.run).mended if start else ()
+    summary = BaseComparison(
+        old_failures=old_failures[:MAX_PROOF_ROWS],
+        old_failure_count=len(old_failures),
+        mended=mended[:MAX_PROOF_ROWS],
+        mended_count=len(mended),
+        unsteady=judgement.run.unsteady[:MAX_PROOF_ROWS],
+        unchecked_commands=judgement.unchecked_commands,
+        failed_commands=tuple(run.label for run in judgement.run.failed_commands[:MAX_PROOF_ROWS]),
+    )
+    return None if summary == BaseComparison() else summary
+
+
+def _blame_set_up(failure: SetUpFailure) -> AttemptResult:
+    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, failure.detail + failure.cause, failure.output)
+
+
+def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
+    return AttemptResult(
+        AgentAttemptEnding.TESTS_FAILED,
+        f"{failures[0].run.detail} (`{failures[0].run.label}`)",
+        describe_new_failures(failures),
+        whole_output=join_outputs(failures),
+    )

@@ -1,0 +1,1 @@
+"""Keeps the runner's folder from filling the disk."""

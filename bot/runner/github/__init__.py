@@ -1,0 +1,1 @@
+"""Makes the runner's requests to GitHub, with the user's token."""

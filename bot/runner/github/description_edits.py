@@ -1,0 +1,24 @@
+"""Edits the description of a pull request, which others may edit at the same time."""
+
+from collections.abc import Callable
+
+from bot.errors import Outage
+from bot.runner.github.pulls import PullRequestClient
+from bot.vocabulary import IssueRef
+
+_MAX_DESCRIPTION_EDITS = 3
+"""How often the runner tries an edit while others keep replacing the description."""
+
+
+async def edit_description(pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]) -> None:
+    """Apply ``mend`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
+
+    The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
+    """
+    for _ in range(_MAX_DESCRIPTION_EDITS):
+        description = await pulls.read_description(pull)
+        mended = mend(description)
+        if mended == description:
+            return
+        await pulls.write_description(pull, mended, description)
+    raise Outage(f"the description of {pull} changes on GitHub all the time")

@@ -1,0 +1,91 @@
+"""Lets a profile's agent try commands in a scratch checkout, and returns the list that it answers with."""
+
+import asyncio
+import platform
+from collections.abc import Sequence
+from contextlib import closing, suppress
+from dataclasses import replace
+from functools import partial
+
+from bot.errors import UserMistake
+from bot.features.preflight.report import CommandResult
+from bot.record.draft import CrewFault
+from bot.record.readings import ReadingOrder
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import add_to_log
+from bot.runner.attempt.reviewing.asking import MAX_ANSWERS
+from bot.runner.attempt.reviewing.prompt import render_correction_prompt
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.jobs.command_finder.answer import AnswerRules, FoundCommands, InvalidCommands, read_found_commands
+from bot.runner.jobs.command_finder.prompt import FinderSituation, render_finder_prompt
+from bot.runner.jobs.own_reading import run_own_reading
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.reading.agent import ReadingAgent
+from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.system.files import remove_tree
+
+_CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
+
+
+async def find_commands(parts: RunnerParts, base: BaseCommit, current: Sequence[CommandResult]) -> FoundCommands:
+    """Ask the agent for the commands that test ``base``, whose ``current`` ones it is shown. Nothing is saved.
+
+    Raises UserMistake if it gives no valid answer, and Outage, OSError and CannotStart.
+    """
+    parts.folder.create_subfolders()
+    files = parts.folder.get_command_finder_files(base.repository)
+    if not (lock := files.try_lock()):
+        raise UserMistake(f"An agent is looking for the commands of {base.repository} already: wait for its answer")
+    with closing(lock):
+        try:
+            tester = CommitTester(parts, files, files.log)
+            return await run_own_reading(parts, partial(_ask_in_checkout, tester, base, current))
+        finally:
+            with suppress(OSError):  # The next search tries again.
+                await asyncio.to_thread(remove_tree, files.scratch)
+
+
+async def _ask_in_checkout(
+    tester: CommitTester, base: BaseCommit, current: Sequence[CommandResult], agent: ReadingAgent
+) -> FoundCommands:
+    """Give the agent the checkout, siblings and dependencies that its commands will get. It has no token."""
+    parts = tester.parts
+    profile = parts.profile
+    detail = f"{profile.name} looks for the commands of {base.repository}. Its output is in {tester.log}"
+    parts.report(RunnerEvent(event="notice", detail=detail))
+    surroundings = (await prepare_base(parts, base, tester.log)).surroundings
+    listing = await parts.workspaces.get_clone(base.remote).git("ls-tree", "-dr", "-z", "--name-only", base.commit)
+    situation = FinderSituation(
+        repository=base.repository,
+        system=platform.system(),
+        has_wrapper=profile.has_wrapper,
+        minutes=agent.seconds_left / 60,
+        timeout_minutes=profile.timeout / 60,
+        current_commands=current,
+    )
+    async with tester.check_out(CheckoutTarget("find", base.branch, base.commit, base), surroundings) as (_, job):
+        rules = AnswerRules(set(listing.split("\0")), str(job.workspace), job.secrets)
+        # A missing program of the current commands must not keep the agent from starting.
+        agent_job = replace(job, profile=profile.without_steps())
+        return await _ask_until_valid(agent, agent_job, render_finder_prompt(situation), rules)
+
+
+async def _ask_until_valid(agent: ReadingAgent, job: LaunchJob, task: str, rules: AnswerRules) -> FoundCommands:
+    """Ask for the commands, and once more if the answer has a mistake."""
+    prompt = task
+    for number in range(MAX_ANSWERS):
+        result = await agent.ask(job, ReadingOrder(number, job.secrets.mask(prompt)))
+        mistake = result.detail or "its time or money is used up"
+        if result.fault is None:
+            try:
+                return read_found_commands(result.answer, rules)
+            except InvalidCommands as error:
+                mistake = str(error)
+        if result.fault not in _CORRECTABLE_FAULTS:
+            break
+        add_to_log(job.log, f"--- its answer is not valid: {mistake}")
+        prompt = render_correction_prompt(task, result.answer, mistake)
+    raise UserMistake(
+        f"{job.profile.name} gave no commands for {job.repository}: {mistake}. Its output is in {job.log}"
+    )

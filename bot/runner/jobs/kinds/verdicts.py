@@ -1,0 +1,23 @@
+"""Renews the verdicts in a pull request's description, after somebody other than a runner has pushed."""
+
+from functools import partial
+
+from bot.features.runs.chore_arguments import VerdictJob
+from bot.features.runs.verdicts.rule import judge_issue
+from bot.features.runs.verdicts.wording import word_verdict
+from bot.runner.github.description_edits import edit_description
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.publishing.description import replace_verdicts
+from bot.vocabulary import IssueRef, Language, RepoName
+
+
+async def run_verdict_job(pulls: PullRequestClient, job: VerdictJob) -> None:
+    """Write the verdicts of ``job``, unless the pull request has a newer commit. Raises Outage."""
+    pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
+    language = Language(job.language)
+    verdicts = {}
+    for issue in job.issues:
+        commits = [commit for commit in job.judged_commits if commit.issue == issue]
+        verdicts[issue] = word_verdict(judge_issue(commits, has_untested_commits=job.has_untested_commits), language)
+    if await pulls.has_head(pull, job.head):
+        await edit_description(pulls, pull, partial(replace_verdicts, verdicts, language))

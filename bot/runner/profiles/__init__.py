@@ -1,0 +1,1 @@
+"""Checks, reloads and completes the user's profiles. ``bot/runner/agents/profiles.py`` defines and reads them."""

@@ -1,0 +1,117 @@
+"""Checks which parts of a profile work, by giving its agent a trivial task in a scratch repository.
+
+The check needs no bot and no issue.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Literal
+
+from bot.errors import Outage
+from bot.runner.agents import launch, supervise
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.blame import trial
+from bot.runner.git.clone import BareClone
+from bot.runner.git.program import Git, GitFailed
+from bot.runner.github.pulls import PullRequestClient
+from bot.vocabulary import RepoName
+
+MAX_SILENCE_SECONDS = 120
+"""How long the agent may print nothing during the check.
+
+A person waits for the check, and some agents retry a wrong address for ever without any output.
+"""
+_MAX_SHOWN_OUTPUT_LINES = 10
+_REMEDIES = {
+    "sign-in": "Sign it in, or list the variable with its key under `variables` in the profile.",
+    "quota": "Wait, or raise the quota with your provider.",
+}
+_DEFAULT_REMEDY = "Check the model's address, name and key in the agent's own settings."
+
+
+@dataclass(frozen=True, slots=True)
+class ProfileFinding:
+    """The result of checking one aspect of a profile."""
+
+    subject: Literal["program", "model", "tools", "cost", "push"]
+    verdict: Literal["ok", "warning", "failed"]
+    detail: str
+    output: tuple[str, ...] = ()
+    """The last lines of the agent's output, if they may explain a failure."""
+
+
+async def check_agent(
+    profile: AgentLaunchProfile, environment: Mapping[str, str], scratch: Path
+) -> list[ProfileFinding]:
+    """Give the agent the trivial task in the empty folder ``scratch``, and return what works and what does not.
+
+    Aspects that cannot be checked because of an earlier failure are left out.
+    """
+    job = launch.LaunchJob(
+        replace(profile, silence=min(profile.silence, MAX_SILENCE_SECONDS)),
+        repository="",
+        workspace=scratch,
+        clone=scratch / "clone",
+        folder=scratch,
+        log=scratch / "log",
+        environment=environment,
+        dollars=profile.limits.get("dollars"),
+    )
+    job.clone.mkdir()
+    job = trial.prepare_trial(job)
+    progress = supervise.ProgramProgress()
+    try:
+        program = job.resolve_program(job.build_agent_command())[0]
+        outcome = await trial.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
+    except launch.CannotStart as error:
+        return [ProfileFinding("program", "failed", str(error))]
+    findings = [ProfileFinding("program", "ok", program)]
+    last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
+    has_finished = outcome.ended.kind == "exited"
+    if not (outcome.has_changes or (has_finished and progress.dollars)):
+        remedy = _REMEDIES.get(outcome.ended.kind, _DEFAULT_REMEDY)
+        detail = f"{outcome.ended.detail}, and changed nothing. {remedy}"
+        return [*findings, ProfileFinding("model", "failed", detail, last_lines)]
+    if has_finished:
+        findings.append(ProfileFinding("model", "ok", "it answered"))
+    else:
+        detail = f"it answered, but then {outcome.ended.detail}"
+        findings.append(ProfileFinding("model", "failed", detail, last_lines))
+    return [*findings, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars)]
+
+
+def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileFinding:
+    if (job.workspace / trial.TRIAL_FILE_NAME).is_file():
+        return ProfileFinding("tools", "ok", f"the agent created {trial.TRIAL_FILE_NAME}")
+    detail = f"the agent did not create {trial.TRIAL_FILE_NAME}. Choose a model that can call tools, and allow edits."
+    return ProfileFinding("tools", "failed", detail, last_lines)
+
+
+def _check_cost_reporting(dollars: float | None) -> ProfileFinding:
+    if dollars:
+        return ProfileFinding("cost", "ok", f"the agent reported ${dollars:.4f}")
+    detail = "the agent reported none, so limit its minutes, not its dollars"
+    return ProfileFinding("cost", "warning", detail)
+
+
+async def check_push_access(
+    pulls: PullRequestClient, repository: RepoName | None, git: Git, scratch: Path
+) -> ProfileFinding:
+    """Ask GitHub whether the token may push to ``repository``.
+
+    Without a repository, the user's own repository with the newest push is tried.
+    """
+    try:
+        repository = repository or await pulls.find_last_pushed_repository()
+        if repository is None:
+            detail = "the token shows no repository of your own: name one with --repository"
+            return ProfileFinding("push", "warning", detail)
+        remote = await pulls.fetch_repository(repository)
+        await BareClone(scratch, git, pulls.token).check_push_access(remote)
+    except GitFailed as refusal:
+        remedy = "The token needs the scope repo, or write access to Contents there."
+        return ProfileFinding("push", "failed", f"git cannot push to {repository}: {refusal}. {remedy}")
+    except Outage as error:
+        return ProfileFinding("push", "failed", str(error))
+    return ProfileFinding("push", "ok", f"the token may push to {repository}")

@@ -1,0 +1,1 @@
+"""Renders what an agent is told at the start of an attempt."""

@@ -1,0 +1,1 @@
+"""Presents pushed work to people: commit messages, pull requests, their descriptions and reports."""

@@ -1,0 +1,214 @@
+"""Presents pushed work to people, by writing its commit message and opening or updating its pull request."""
+
+import re
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview, clean_proof
+from bot.runner.agents.launch import format_command
+from bot.runner.agents.log import read_log_sources
+from bot.runner.git.workspace import Workspace
+from bot.runner.github.pulls import PullRequest
+from bot.runner.parts import RunnerParts
+from bot.runner.publishing.description import (
+    Report,
+    has_news,
+    render_commit_subject,
+    render_joint_pull_opening,
+    render_joint_pull_title,
+    render_pull_description,
+    render_pull_title,
+    restore_closing_line,
+)
+from bot.runner.publishing.joint_description import read_joined_issues
+from bot.runner.publishing.saved_reports import SavedReport, post_report, save_report
+from bot.text.hidden_text import strip_invisible_characters
+from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand
+from bot.vocabulary import IssueRef
+
+
+@dataclass(frozen=True, slots=True)
+class WorkEvidence:
+    """What the attempt knows about the work that it pushed."""
+
+    broke_off: bool = False
+    """Whether the last agent that changed anything did not finish."""
+    ignored: tuple[str, ...] = ()
+    """New source files that git ignores."""
+    template: str = ""
+    """The repository's template for pull requests."""
+    stand_ins: tuple[str, ...] = ()
+    """The siblings that stood in for pinned packages, each with its commit."""
+    only_in_workspace: bool = False
+    undone_edits: tuple[str, ...] = ()
+    """The files of siblings that the agent changed."""
+    earlier_tests: EarlierTestsCheck | None = None
+    comparison: BaseComparison | None = None
+    uncovered_folders: tuple[str, ...] = ()
+    test_output: str = ""
+    """The end of what the commit's own tests wrote."""
+    review: ModelReview | None = None
+    merged_onto: str = ""
+    """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
+
+
+def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
+    return render_commit_subject(_mask_title(parts, job))
+
+
+async def open_or_update_pull(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport, evidence: WorkEvidence
+) -> PullRequest:
+    """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
+
+    This raises Outage, and is safe to repeat. Of the text in a description, only a verdict that no person
+    has edited is ever rewritten.
+    """
+    secrets = parts.gather_secrets(job)
+    report = _build_report(parts, job, workspace, evidence, workspace.published_commit)
+    issue = _mask_text(secrets, context.get("text") or "")
+    template = _mask_text(secrets, evidence.template)
+    if job.joint and not job.turn:
+        joint = replace(job.joint, title=_mask_text(secrets, job.joint.title))
+        opening = render_joint_pull_opening(job, joint, template)
+        title = render_joint_pull_title(job, joint)
+        joined = await read_joined_issues(parts, workspace)
+        await joined.wait_for_previous_section(parts.pulls, workspace)
+        pull = await parts.pulls.find_or_open_pull(
+            workspace.ref, workspace.branch, title, joined.add_missing_sections(opening)
+        )
+        if not pull.created:
+            ref = IssueRef(workspace.ref.repo, pull.number)
+            await joined.mend_description(parts.pulls, ref)
+            if job.is_redone:
+                await _describe_redone_work(parts, job, report, ref)
+        return pull
+    body = render_pull_description(_mask_title(parts, job), report, issue, template)
+    title = render_pull_title(_mask_title(parts, job))
+    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
+    ref = IssueRef(workspace.ref.repo, pull.number)
+    if job.is_redone and not pull.created:
+        await _describe_redone_work(parts, job, report, ref)
+    elif has_news(job, report) and not pull.created:
+        await post_report(parts, job, report, ref)
+    if job.joint:
+        joined = await read_joined_issues(parts, workspace)
+        await joined.mend_description(parts.pulls, ref)
+    return pull
+
+
+async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef) -> None:
+    """Let ``pull`` close the issue again, and report the new work, since the description is about the old."""
+    description = await parts.pulls.read_description(pull)
+    if (restored := restore_closing_line(description, job.number)) != description:
+        await parts.pulls.write_description(pull, restored, description)
+    if has_news(job, report):
+        await post_report(parts, job, report, pull)
+
+
+def keep_report(
+    parts: RunnerParts,
+    job: RunnerJob,
+    workspace: Workspace,
+    context: ContextReport,
+    evidence: WorkEvidence,
+    *,
+    commit: str,
+) -> None:
+    """Save the section or the comment that is to describe ``commit``. Call it before the push."""
+    report = _build_report(parts, job, workspace, evidence, commit)
+    is_needed = has_news(job, report) if job.turn else job.joint is not None
+    if is_needed:
+        issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
+        public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
+        save_report(parts.folder, SavedReport(public_job, commit, report, issue))
+
+
+def describe_delivery(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, evidence: WorkEvidence
+) -> PushedWork:
+    """Return the branch, commit, summary, tests and proof of a push, which the bot stores for the review."""
+    report = _build_report(parts, job, workspace, evidence, commit)
+    log = parts.folder.get_issue_files(job.item).log
+    return PushedWork(
+        branch=workspace.branch,
+        commit=commit,
+        summary=report.summary[:MAX_SUMMARY_CHARS],
+        tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
+        proof=report.proof if job.takes_proof else None,
+        sources=read_log_sources(log) if job.takes_transcript else (),
+    )
+
+
+def sanitize_text(parts: RunnerParts, job: RunnerJob, workspace: Workspace, text: str) -> str:
+    """Return ``text`` with secrets masked, and with the workspace and home folders shortened to ``.`` and ``~``."""
+    home_folder = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
+    relative = _shorten_paths(_mask_text(parts.gather_secrets(job), text), workspace.path, ".")
+    return _shorten_paths(relative, Path(home_folder), "~")
+
+
+def _build_report(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, evidence: WorkEvidence, commit: str
+) -> Report:
+    clean = partial(sanitize_text, parts, job, workspace)
+    # Each word is masked apart, since quoting it for a shell can change a secret.
+    commands = [
+        ProjectCommand(tuple(map(clean, command.words)), command.folder)
+        for command in parts.profile.test_commands_for(job.repository)
+    ]
+    return Report(
+        profile=parts.profile.name,
+        summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
+        tests=[*map(format_command, commands)],
+        ignored=[*map(clean, evidence.ignored)],
+        broke_off=evidence.broke_off,
+        stand_ins=evidence.stand_ins,
+        only_in_workspace=evidence.only_in_workspace,
+        undone_edits=[*map(clean, evidence.undone_edits)],
+        commit=commit,
+        proof=clean_proof(_build_proof(job, evidence, commit), clean),
+    )
+
+
+def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitProof:
+    """Return what is known about ``commit``. What an earlier attempt has found out about it stays."""
+    proofs = {row.commit: row.proof for row in job.judged_commits}
+    if job.earlier_push:
+        proofs[job.earlier_push.commit] = job.earlier_push.proof
+    known = proofs.get(commit) or CommitProof()
+    return CommitProof(
+        earlier_tests=known.earlier_tests or evidence.earlier_tests,
+        test_output=evidence.test_output,
+        review=evidence.review or known.review,
+        merged_onto=evidence.merged_onto or known.merged_onto,
+        broke_off=evidence.broke_off,
+        comparison=evidence.comparison,
+        uncovered_folders=evidence.uncovered_folders if evidence.earlier_tests else known.uncovered_folders,
+    )
+
+
+def _shorten_paths(text: str, folder: Path, replacement: str) -> str:
+    """Replace ``folder`` wherever it begins a path in ``text``, since it may contain the user's name."""
+    if not folder.name:
+        return text
+    spellings = "|".join(map(re.escape, (str(folder), folder.as_posix())))
+    return re.sub(rf"(?<![\w.])(?:{spellings})(?![\w-])", replacement, text)
+
+
+def _mask_title(parts: RunnerParts, job: RunnerJob) -> RunnerJob:
+    return replace(job, title=_mask_text(parts.gather_secrets(job), job.title))
+
+
+def _mask_text(secrets: SecretScanner, text: str) -> str:
+    """Return ``text`` with secrets masked.
+
+    Call this before a text is cut or disarmed, since the secrets would not be recognised afterwards.
+    """
+    return secrets.mask(strip_invisible_characters(text))

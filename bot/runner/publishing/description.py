@@ -1,0 +1,369 @@
+"""Renders what the runner posts in the user's name: titles, commit subjects, descriptions and reports of repairs.
+
+Only the last lines of a description state links. Text that an agent, the issue or the repository supplies is
+disarmed, so that it triggers nothing on GitHub.
+"""
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import astuple, dataclass
+
+from bot.errors import Outage
+from bot.features.runs.arguments import JointBranchTarget, RunnerJob
+from bot.features.runs.pin_arguments import PinTarget
+from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, split_checking_commands
+from bot.features.runs.verdicts.wording import (
+    WordedVerdict,
+    word_review,
+    word_test_caveat,
+    word_test_facts,
+    word_verdict,
+)
+from bot.github.own.agent_mark import render_agent_mark
+from bot.github.writes.marker import hash_text
+from bot.record.proof import CommitProof
+from bot.runner.publishing.disarm import disarm_text, disarm_words, quote_disarmed
+from bot.runner.publishing.verdict_block import render_remarks, render_verdict_block, replace_verdict_block
+from bot.text.agent_reports import read_agent_report
+from bot.text.criteria import list_criteria
+from bot.text.escape import quote_as_code
+from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
+from bot.text.links import read_links
+from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
+from bot.text.plain import truncate_line
+from bot.text.relations import build_grammar_settings
+from bot.text.templates import MessageTemplates, TemplateMacros
+from bot.vocabulary import Language
+
+MAX_TITLE_LENGTH = 256
+MAX_PART_LENGTH = 8_000
+"""The maximum number of characters in each part of a description.
+
+All parts together stay below GitHub's limit of 65,536.
+"""
+_MAX_LIST_ENTRY_LENGTH = 500
+_SECTION_ROOM_DIVISOR = 20
+"""A section may take at most the description's remaining room divided by this, so that later issues fit too."""
+_TEXTS = MessageTemplates(__file__)
+_MARKED_FIELDS = 8
+"""The number of fields of a report that make its marker, as in earlier releases."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Report:
+    """What a reviewer is told about one push. Its texts must not contain secrets."""
+
+    profile: str
+    summary: str = ""
+    tests: Sequence[str] = ()
+    """The test commands that ran without a new failure."""
+    ignored: Sequence[str] = ()
+    """New source files that git ignores."""
+    broke_off: bool = False
+    stand_ins: Sequence[str] = ()
+    """The siblings that stood in for pinned packages, each with its commit."""
+    only_in_workspace: bool = False
+    undone_edits: Sequence[str] = ()
+    """The files of siblings that the agent changed."""
+    commit: str = ""
+    proof: CommitProof | None = None
+
+
+def has_news(job: RunnerJob, report: Report) -> bool:
+    """Return whether the report of a repair changes anything on the pull request."""
+    return is_worth_comment(job, report) or bool(find_changed_verdicts(job, report))
+
+
+def is_worth_comment(job: RunnerJob, report: Report) -> bool:
+    """Return whether a repair gets a comment."""
+    # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
+    has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(job, job.judged_commits)
+    has_caveat = report.broke_off or report.only_in_workspace
+    has_words = report.summary or report.ignored or report.undone_edits
+    return bool(has_words or has_caveat or has_new_doubt)
+
+
+def _list_doubts(job: RunnerJob, commits: Sequence[JudgedCommit]) -> set[str]:
+    reasons = _judge_commits(job, job.number, commits).reasons
+    return {reason.words for reason in reasons if reason.cause.verdict is Verdict.WORTH_A_LOOK}
+
+
+def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVerdict]:
+    """Return the verdicts that the push changes, by the numbers of their issues."""
+    commits = _list_commits(job, report)
+    verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
+    # No chore may have renewed the description since a person's push.
+    stale = {row.issue for row in commits if row.precedes_foreign_commit}
+    return {
+        issue: verdict
+        for issue, verdict in verdicts.items()
+        if issue in stale or verdict != _judge_commits(job, issue, job.judged_commits)
+        # An older bot tells nothing of earlier commits, whose doubts must not be overwritten.
+        if job.takes_proof or verdict.result is Verdict.WORTH_A_LOOK
+    }
+
+
+def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
+    """Return ``description`` with the verdicts as they are after the push."""
+    return replace_verdicts(find_changed_verdicts(job, report), Language(job.language), description)
+
+
+def replace_verdicts(verdicts: Mapping[int, WordedVerdict], language: Language, description: str) -> str:
+    """Return ``description`` with ``verdicts``, which are given by the numbers of their issues."""
+    updated = description
+    for issue, verdict in verdicts.items():
+        updated = replace_verdict_block(updated, issue, verdict, language)
+    keeps_links = _parse_link_statements(updated) == _parse_link_statements(description)
+    return updated if keeps_links else description
+
+
+def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
+    """List the earlier commits that the bot has told of, and then that of ``report``."""
+    pushed = JudgedCommit(
+        issue=job.number,
+        commit=report.commit,
+        proof=report.proof,
+        has_test_command=bool(report.tests),
+        is_repair=bool(job.turn),
+        broke_off=report.broke_off,
+        only_in_workspace=report.only_in_workspace,
+        weakens_tests=report.proof is not None and report.proof.fails_earlier_tests,
+    )
+    return add_commit(job.judged_commits, pushed)
+
+
+def _judge_commits(job: RunnerJob, issue: int, commits: Sequence[JudgedCommit]) -> WordedVerdict:
+    verdict = judge_issue([row for row in commits if row.issue == issue])
+    return word_verdict(verdict, Language(job.language))
+
+
+def render_pull_title(job: RunnerJob) -> str:
+    """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
+    line = " ".join(strip_invisible_characters(job.title).split()) or f"Issue {job.number}"
+    return disarm_words(line)[:MAX_TITLE_LENGTH]
+
+
+def render_commit_subject(job: RunnerJob) -> str:
+    """Return the subject of a commit. It contains no words of the agent, since they could not be marked as
+    such there.
+    """
+    if not job.turn:
+        return render_pull_title(job)
+    return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {render_pull_title(job)}"
+
+
+def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
+    """Return the subject of a commit that moves pins."""
+    pins = ", ".join(f"{moved.package} {moved.target}" for moved in targets)
+    return f"{_TEXTS[Language(language)].pin_subject()} {disarm_words(pins)}"
+
+
+def render_report_marker(job: RunnerJob, report: Report) -> str:
+    """Return the hidden marker line that identifies the description or comment with this report."""
+    # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
+    return render_agent_mark(hash_text(json.dumps([job.turn, *astuple(report)[:_MARKED_FIELDS]])))
+
+
+def render_update_comment(job: RunnerJob, report: Report) -> str:
+    """Return the comment that reports a push to a pull request that was open already."""
+    texts = _get_texts(job)
+    return _join_blocks(
+        texts.repair_broke_off() if report.broke_off else "",
+        texts.updated_by(profile=report.profile),
+        _render_report(job, report),
+    )
+
+
+def render_pull_description(job: RunnerJob, report: Report, issue: str = "", template: str = "") -> str:
+    """Return the description of a new pull request. ``issue`` is the text of its issue."""
+    texts = _get_texts(job)
+    # GitHub knows its keywords only in English.
+    trailers = (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in job.depends_on))
+    ending = _join_blocks(texts.issue_heading(), "\n".join(trailers))
+    length = MAX_PART_LENGTH
+    while True:
+        description = _join_blocks(
+            texts.broke_off() if report.broke_off else "",
+            texts.written_by(profile=report.profile),
+            _render_report(job, report, length),
+            _render_criteria(job, issue, length),
+            _render_pull_template(template, ending, length),
+            ending,
+        )
+        # ecos stops reading after many lines or much markup, and would miss the trailers.
+        if length == 1 or _parse_link_statements(description) == _parse_link_statements(ending):
+            return description
+        length //= 2
+
+
+def render_joint_pull_title(job: RunnerJob, joint: JointBranchTarget) -> str:
+    """Return the title of the joint pull request that collects the work on a plan's issues."""
+    line = " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
+    return disarm_words(line)[:MAX_TITLE_LENGTH]
+
+
+def render_joint_pull_opening(job: RunnerJob, joint: JointBranchTarget, template: str) -> str:
+    """Return the text with which a plan's joint pull request begins, before the sections of its issues."""
+    return _join_blocks(
+        render_agent_mark(hash_text(joint.branch)),
+        _get_texts(job).joint_opening(),
+        _render_pull_template(template, f"Closes #{job.number}", MAX_PART_LENGTH),
+    )
+
+
+def render_section_marker(issue: int) -> str:
+    """Return the hidden marker line of the section that an issue has in a joint pull request's description."""
+    return render_agent_mark(hash_text(f"section {issue}"))
+
+
+def add_issue_section(description: str, job: RunnerJob, report: Report, issue: str) -> str:
+    """Return the description of a plan's joint pull request with a section for ``job`` added, unless it has one.
+
+    ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
+    """
+    mark = render_section_marker(job.number)
+    if mark in description:
+        return description
+    external_dependencies = (item for item in job.depends_on if not item.startswith(f"{job.repository}#"))
+    trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies)))
+    ending = _join_blocks(mark, trailers)
+    for section in _list_ever_shorter_sections(job, report, issue):
+        if _is_ending_readable(ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)):
+            return _join_blocks(description, section, ending)
+    return _add_ending(description, ending, job.item)
+
+
+def is_issue_described(description: str, issue: int) -> bool:
+    """Return whether a joint pull request's description has a section for ``issue``, or a line that closes it."""
+    return render_section_marker(issue) in description or f"Closes #{issue}" in description.splitlines()
+
+
+def add_closing_line(description: str, issue: int) -> str:
+    """Return ``description`` with a line that closes ``issue``, unless it describes that issue. Raises Outage."""
+    if is_issue_described(description, issue):
+        return description
+    return restore_closing_line(description, issue)
+
+
+def restore_closing_line(description: str, issue: int) -> str:
+    """Return ``description`` with a line that closes ``issue``, even if a person has deleted it. Raises Outage."""
+    line = f"Closes #{issue}"
+    return description if line in description.splitlines() else _add_ending(description, line, f"#{issue}")
+
+
+def _add_ending(description: str, ending: str, item: str) -> str:
+    """Return ``description`` with ``ending`` at a place where its links are read. Raises Outage if there is none."""
+    # What people wrote may hide all that follows it, as an open code block does.
+    for shortest in (_join_blocks(description, ending), _join_blocks(ending, description)):
+        if _is_ending_readable(ending, shortest):
+            return shortest
+    raise Outage(f"the description of the pull request has no room for {item}: shorten it")
+
+
+def _list_ever_shorter_sections(job: RunnerJob, report: Report, issue: str) -> Iterator[str]:
+    """Yield the forms of an issue's section. The shortest has only the title and the verdict."""
+    for length in (MAX_PART_LENGTH, 2_000, 500, 120):
+        yield _render_issue_section(job, report, issue, length)
+    verdict = _judge_commits(job, job.number, _list_commits(job, report))
+    block = render_verdict_block(job.number, verdict, Language(job.language), length=120)
+    yield _join_blocks(_render_section_heading(job), block)
+
+
+def _render_section_heading(job: RunnerJob) -> str:
+    return f"# {quote_as_code(render_pull_title(job), MAX_TITLE_LENGTH)}"
+
+
+def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:
+    texts = _get_texts(job)
+    return _join_blocks(
+        _render_section_heading(job),
+        texts.broke_off() if report.broke_off else "",
+        texts.section_by(profile=report.profile),
+        _render_report(job, report, length),
+        _render_criteria(job, issue, length),
+        texts.issue_heading(),
+    )
+
+
+def _is_ending_readable(ending: str, description: str) -> bool:
+    """Return whether ``description`` is short enough for GitHub, and ecos finds the links of ``ending`` in it."""
+    if len(description) > MAX_SOURCE_CHARS:
+        return False
+    statements = _parse_link_statements(description)
+    return all(link in statements for link in _parse_link_statements(ending)[:-1])
+
+
+def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH) -> str:
+    texts = _get_texts(job)
+    agent_report = read_agent_report(report.summary)
+    decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
+    language = Language(job.language)
+    commits = [row for row in _list_commits(job, report) if row.issue == job.number]
+    caveat = word_test_caveat(commits, language)
+    passed = texts.tests_passed_but(commit=report.commit[:7], caveat=caveat) if caveat else texts.tests_passed()
+    passing, with_old_failures = split_checking_commands(report.tests, commits[-1])
+    excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
+    review = render_remarks(word_review(commits[-1].review, language), language, length)
+    return _join_blocks(
+        render_report_marker(job, report),
+        render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
+        _render_quote(texts.decisions(), decisions, length),
+        _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
+        texts.tests_heading(),
+        _render_code_list(passed, passing, length),
+        _render_code_list(excused, with_old_failures, length // 2),
+        _render_code_list(texts.tests_unchecked(), commits[-1].comparison.unchecked_commands, length // 4),
+        "" if report.tests else texts.no_tests(),
+        render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
+        texts.only_in_workspace() if report.only_in_workspace else "",
+        _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
+        _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),
+        _render_code_list(texts.ignored(), report.ignored, length // 2),
+        review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
+    )
+
+
+def _render_criteria(job: RunnerJob, issue: str, length: int) -> str:
+    criteria = "\n".join(f"- {criterion}" for criterion in list_criteria(job.title, issue))
+    return _render_quote(_get_texts(job).criteria(), criteria, length)
+
+
+def _render_pull_template(template: str, ending: str, length: int) -> str:
+    """Return the repository's pull request template ready to be filled in, or quoted if it would change the links.
+
+    A placeholder such as "Depends on: TBD" would block the pull request, and an open code block would hide
+    ``ending``.
+    """
+    text = truncate_line(disarm_text(strip_hidden_text(template)).strip(), length)
+    if text and _parse_link_statements(_join_blocks(text, ending)) != _parse_link_statements(ending):
+        return _render_quote("", text, length)
+    return text
+
+
+def _parse_link_statements(text: str) -> list[object]:
+    """Return the links that ``text`` states, followed by the number of statements that ecos cannot read."""
+    statements = read_links(parse_markdown(text), build_grammar_settings(), description=True)
+    links = [(claim.relation, claim.inverse, claim.mention) for claim in statements.claims]
+    return [*links, len(statements.unread)]
+
+
+def _render_code_list(introduction: str, entries: Sequence[str], length: int) -> str:
+    """Return ``entries`` as code below their introduction, or nothing if there are none."""
+    text = "\n".join(f"- {quote_as_code(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries)
+    if len(text) > length:
+        # A cut inside a line would leave its words outside of code.
+        text = text[:length].rpartition("\n")[0] + "\n- …"
+    return text and _join_blocks(introduction, text)
+
+
+def _render_quote(introduction: str, text: str, length: int) -> str:
+    """Return ``text`` quoted below its introduction, or nothing if it is empty."""
+    return text and _join_blocks(introduction, truncate_line(quote_disarmed(text), length))
+
+
+def _join_blocks(*blocks: str) -> str:
+    return "\n\n".join(filter(None, blocks))
+
+
+def _get_texts(job: RunnerJob) -> TemplateMacros:
+    return _TEXTS[Language(job.language)]

@@ -1,0 +1,94 @@
+"""Keeps the report of each push on disk, so that it can be written on GitHub after its attempt has ended."""
+
+import time
+from contextlib import closing, suppress
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+import msgspec
+
+from bot.errors import Outage
+from bot.features.runs.arguments import RunnerJob
+from bot.features.runs.verdicts.rule import Verdict
+from bot.runner.folder import Folder
+from bot.runner.github.comments import post_comment_once
+from bot.runner.github.description_edits import edit_description
+from bot.runner.parts import RunnerParts
+from bot.runner.publishing.description import (
+    Report,
+    find_changed_verdicts,
+    is_worth_comment,
+    render_report_marker,
+    render_update_comment,
+    update_verdicts,
+)
+from bot.system.files import remove_file
+from bot.vocabulary import IssueRef, RepoName
+
+MAX_PUSH_SECONDS = 600
+"""A commit that GitHub still lacks this long after its report was saved will not arrive."""
+
+
+@dataclass(frozen=True, slots=True)
+class SavedReport:
+    """What people are to be told about ``commit``. It contains no secrets."""
+
+    job: RunnerJob
+    commit: str
+    report: Report
+    issue_text: str
+
+
+def locate_report(folder: Folder, item: str, turn: int) -> Path:
+    return folder.get_issue_files(item).get_report_path(turn)
+
+
+def save_report(folder: Folder, saved: SavedReport) -> None:
+    locate_report(folder, saved.job.item, saved.job.turn).write_bytes(msgspec.json.encode(saved))
+
+
+def read_report(path: Path) -> SavedReport | None:
+    """Return the report at ``path``, or ``None`` if the file is missing or damaged."""
+    with suppress(OSError, msgspec.DecodeError):
+        saved = msgspec.json.decode(path.read_bytes(), type=SavedReport)
+        # The report of an earlier release does not name its commit itself.
+        return replace(saved, report=replace(saved.report, commit=saved.commit))
+    return None
+
+
+async def post_report(
+    parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef, *, is_newest: bool = True
+) -> None:
+    """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage.
+
+    It also renews the verdicts in the description. Only the newest commit can end a doubt there.
+    """
+    results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
+    if results and (is_newest or results == {Verdict.WORTH_A_LOOK}):
+        await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
+    if is_worth_comment(job, report):
+        comment = render_update_comment(job, report)
+        await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
+    remove_file(locate_report(parts.folder, job.item, job.turn))
+
+
+async def post_overdue_reports(parts: RunnerParts) -> None:
+    """Post the reports of the repairs that were pushed, but whose attempt did not get as far as its comment."""
+    for path in parts.folder.list_repair_reports():
+        saved = read_report(path)
+        # The attempt has reported its failure, and the next call tries again.
+        with suppress(Outage, OSError):
+            if saved and (lock := parts.folder.get_issue_files(saved.job.item).try_lock()):
+                with closing(lock):
+                    await _post_if_pushed(parts, saved, time.time() - path.stat().st_mtime)
+
+
+async def _post_if_pushed(parts: RunnerParts, saved: SavedReport, age_seconds: float) -> None:
+    job = saved.job
+    pull = IssueRef(RepoName(*job.repository.split("/")), job.pull_request or 0)
+    if await parts.pulls.contains_commit(pull, saved.commit):
+        is_newest = await parts.pulls.has_head(pull, saved.commit)
+        await post_report(parts, job, saved.report, pull, is_newest=is_newest)
+    elif age_seconds > MAX_PUSH_SECONDS:
+        remove_file(locate_report(parts.folder, job.item, job.turn))

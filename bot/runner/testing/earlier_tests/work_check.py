@@ -1,0 +1,151 @@
+"""Checks the commit of an attempt: against which tests, with which counts, and what a repair has restored."""
+
+import dataclasses
+from contextlib import suppress
+
+from bot.errors import Outage
+from bot.features.runs.arguments import RunnerJob
+from bot.frozen import replace
+from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
+from bot.runner.git.diff import read_diff
+from bot.runner.git.program import GitFailed
+from bot.runner.testing.comparison import compare_runs
+from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
+from bot.runner.testing.earlier_tests.runs import ExtraRuns
+from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner.testing.results import SuiteRun
+from bot.toolchains.suites.conventions import RunReport
+
+
+class WorkChecker:
+    """Runs the earlier tests for one commit of ``job``, whose own tests have no new failure.
+
+    ``own_run`` is the run of the work, and ``own_report`` what is known about the tests of ``commit`` itself.
+    """
+
+    def __init__(self, job: RunnerJob, runs: ExtraRuns, commit: str, own_run: SuiteRun, own_report: RunReport) -> None:
+        parts = runs.tester.parts
+        self._job = job
+        self._runs = runs
+        self._commit = commit
+        self._own_report = own_report
+        self._starts = StartFinder(parts.workspaces, runs.target)
+        self._checker = EarlierTestsChecker(
+            git=parts.workspaces.get_clone(runs.target.base.remote).git,
+            commands=parts.profile.test_commands_for(job.repository),
+            run_suite=runs.run_earlier_tests,
+            try_again=runs.try_again,
+            own_run=own_run,
+            # Tests that were written first fail on the base on purpose, and are the ones that must pass now.
+            run_base=None if parts.profile.tests_first else runs.run_base,
+            is_turned_off=not parts.profile.earlier_tests,
+        )
+        self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
+
+    async def check(self) -> EarlierTestsCheck:
+        """Return what the earlier tests say. A fault of the machine is an outcome, and is not raised."""
+        try:
+            check = await self._check_own_change()
+        except (Outage, OSError) as error:
+            self._runs.log_error(error)
+            return EarlierTestsCheck(
+                EarlierTestsOutcome.COULD_NOT_RUN,
+                after=get_counts(self._own_report),
+                ignored_failures=self._own_report.failing,
+                had_no_test=self._own_report.had_no_test,
+            )
+        for weakening in self._job.weakening_commits:
+            # After a forced push the clone may lack that commit. Its warning then stays.
+            with suppress(GitFailed, OSError):
+                check = await self._credit_restoration(check, weakening)
+        return check
+
+    async def _check_own_change(self) -> EarlierTestsCheck:
+        starts = await self._starts.find_starts(self._commit)
+        if dropped_issue := self._job.issue_to_revert:
+            starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
+        checks = [await self._checker.check(start, self._commit, self._own_report) for start in starts]
+        check = max(checks, key=_rank_doubt)
+        start = starts[checks.index(check)]
+        if (self._job.turn or self._job.joint) and has_passed(check):
+            check = await self._add_tests_of_base(check, start)
+        on_new_code = check.before
+        on_old_code = await self._count_tests_before(start, check)
+        # A skipped test may be a new one, and new tests that pass may hide the loss of an earlier one.
+        may_hide_skip = on_new_code is None and has_passed(check) and _skips_more(check.after, on_old_code)
+        if may_hide_skip and not self._checker.is_turned_off:
+            on_new_code = await self._checker.count_without_new_tests(start, self._commit, self._own_report)
+            if on_new_code is None:
+                check = replace(check, outcome=EarlierTestsOutcome.COULD_NOT_RUN)
+        return replace(check, before=on_old_code, skips_earlier_tests=_skips_more(on_new_code, on_old_code))
+
+    async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
+        """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
+        base = self._runs.target.base.commit
+        if start == base or not await read_diff(self._checker.git, start, self._commit):
+            return check
+        now, on_commit = await self._single_run_checker.check_with_run(base, self._commit, self._own_report)
+        if now.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
+            return replace(check, outcome=now.outcome)
+        if now.outcome is not EarlierTestsOutcome.FAIL:
+            return check
+        then, on_start = await self._single_run_checker.check_with_run(base, start, self._own_report)
+        if then.outcome is EarlierTestsOutcome.COULD_NOT_RUN:
+            return replace(check, outcome=then.outcome)
+        failures = compare_runs(on_start, on_commit).new_failures
+        if not failures:
+            return check
+        confirmed = await self._checker.check(base, self._commit, self._own_report)
+        names = tuple(name for name in describe_failures(failures).failed_tests if name in confirmed.failed_tests)
+        is_confirmed = confirmed.outcome is EarlierTestsOutcome.FAIL and (
+            names or not all(row.tests for row in failures)
+        )
+        return replace(confirmed, failed_tests=names, adds_no_test=check.adds_no_test) if is_confirmed else check
+
+    async def _count_tests_before(self, start: str, check: EarlierTestsCheck) -> SuiteCounts | None:
+        """Return the counts of ``start``. Its tests are run for that only if some may have been lost."""
+        run = await self._runs.recall_run(start)
+        # Code alone can make a test skip itself, which it then does among the earlier tests too.
+        may_have_lost_tests = check.after is not None and (
+            check.after.skipped > 0 or check.outcome is EarlierTestsOutcome.FAIL
+        )
+        if run is None and may_have_lost_tests and not self._checker.is_turned_off:
+            run = await self._runs.run_start(start)
+        counts = get_counts(run.report_without_failed) if run and run.is_complete else None
+        return counts or check.before
+
+    async def _credit_restoration(self, check: EarlierTestsCheck, weakening: str) -> EarlierTestsCheck:
+        """Add the commit ``weakening`` to those that ``check`` has restored, if the tests from before it pass again."""
+        starts = await self._starts.find_starts(weakening)
+        for start in starts:
+            before = await self._starts.add_base(start)
+            restoration = await self._single_run_checker.check(before, self._commit, self._own_report)
+            if not has_passed(restoration):
+                return check
+        check = replace(check, restored_commits=(*check.restored_commits, weakening))
+        for start in starts:
+            if check.outcome is EarlierTestsOutcome.FAIL:
+                undone = await self._checker.check(start, weakening, RunReport())
+                check = _excuse_weakened_tests(check, undone)
+        return check
+
+
+def _skips_more(now: SuiteCounts | None, then: SuiteCounts | None) -> bool:
+    return bool(now and then and now.skipped > then.skipped)
+
+
+def _rank_doubt(check: EarlierTestsCheck) -> tuple[bool, bool, bool]:
+    has_failed = check.outcome is EarlierTestsOutcome.FAIL
+    return has_failed, not has_passed(check), bool(check.changed_files)
+
+
+def _excuse_weakened_tests(check: EarlierTestsCheck, undone: EarlierTestsCheck) -> EarlierTestsCheck:
+    """Remove from a repair's ``check`` the failures of those tests whose weakening it has ``undone``.
+
+    Their weakened versions expect the wrong behaviour. If the output names no tests, the files decide.
+    """
+    remaining = tuple(name for name in check.failed_tests if name not in undone.failed_tests)
+    has_other_files = not {*check.changed_files} <= {*undone.changed_files}
+    if remaining or (not check.failed_tests and has_other_files):
+        return replace(check, failed_tests=remaining)
+    return replace(check, outcome=EarlierTestsOutcome.PASS, failed_tests=())
