@@ -163,7 +163,7 @@ def test_reload_shows_a_push_that_no_poll_has_found_yet():
     desk = MergeHarness(polls=True)
     read_outlook(desk)
     desk.do(acts.Push, FIRST, {"a.py": "2"})
-    assert read_outlook(desk)["answer"] == "yes"
+    assert read_outlook(desk)["answer"] == "after-checks", "GitHub has yet to look for conflicts"
 
 
 def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(monkeypatch):

@@ -14,13 +14,12 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
-from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
-from bot.cli.plans.review import add_current_checks, show_review
+from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
@@ -29,14 +28,12 @@ from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
 from bot.errors import UserMistake
 from bot.features.checks.plan import PlanShown
-from bot.features.checks.review import describe_review
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
-from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
@@ -178,15 +175,14 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
             message = execute_command(parsed, speaker, situation).message
         assert message is not None, "what only answers says something"
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
+        review = None
+        if isinstance(message, PlanShown):
+            review, forecast = fetch_current_review(message.item, audience, environment)
+            message = PlanShown(message.item, forecast)
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
-        if isinstance(message, PlanShown):
-            report = fetch_bot_report(environment)
-            live = read_live_facts(report)
-            review = describe_review(message.item, audience, audience.language, live)
-            if report is not STOPPED_BOT_REPORT:
-                add_current_checks(review, environment)
+        if review:
             reply["review"] = to_plain(review)
         if not ledger.state.applied_index:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)

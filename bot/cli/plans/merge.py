@@ -108,7 +108,9 @@ def merge_command(
     waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
     offers = list_local_offers(environment, partial(print_safe_text, err=True))
     merge_list = call_as_operator(
-        environment, LIST_OPERATION, ListMerge(item, releases=named, offers=offers, despite_checks_of=waived)
+        environment,
+        LIST_OPERATION,
+        ListMerge(item, releases=named, offers=offers, despite_checks_of=waived, despite_checks=despite_checks),
     )
     for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
         print_safe_text(line, err=wants_json())
@@ -169,6 +171,11 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
+        if row.will_stop:
+            yield f"   It will not be merged: it {row.note}"
+            continue
+        if row.note:
+            yield f"   It {row.note}"
         if despite_checks or row.despite_checks:
             yield "   It is merged even if its checks fail, and ecos does not test the result."
         elif row.test:
@@ -212,7 +219,11 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     condition = "even if checks fail" if despite_checks else "once the checks pass"
     if waived := [row.item for row in merge_list.pulls if row.despite_checks]:
         condition += f", except those of {', '.join(waived)}"
-    question = f"Merge {format_count(len(merge_list.pulls), 'pull request')}, {condition}?"
+    amount = format_count(len(merge_list.pulls), "pull request")
+    if stopping := sum(row.will_stop for row in merge_list.pulls):
+        question = f"{stopping} of {amount} will not be merged. Ask for the merge all the same?"
+    else:
+        question = f"Merge {amount}, {condition}?"
     return click.confirm(question, err=True)
 
 

@@ -1,12 +1,15 @@
 """Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 
 from bot.cli.client.remote import call_as_operator
+from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.plan import SHORT_SHA_LENGTH
+from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import (
     DeliveryReview,
     IssueReview,
@@ -18,26 +21,40 @@ from bot.features.checks.review_data import (
     UnchangedIssue,
 )
 from bot.features.merging.arguments import CheckSummary, JudgeChecks
+from bot.features.merging.forecast_data import MergeForecast
 from bot.features.merging.operations import CHECKS_OPERATION
 from bot.features.runs.verdicts.rule import Verdict
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
+from bot.state.views import get_issue_ref
+from bot.vocabulary import IssueId
 
 CHECKS_TIMEOUT_SECONDS = 15
 
 
-def add_current_checks(review: Review, environment: Mapping[str, str]) -> None:
-    """Replace the stored results in ``review`` with the checks as the running bot would judge them for a merge."""
-    rows = review.pull_requests
-    pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in rows)
+def fetch_current_review(
+    item: IssueId, audience: Audience, environment: Mapping[str, str]
+) -> tuple[Review, MergeForecast | None]:
+    """Describe the review of ``item``. A running bot asks GitHub for its checks, and for the forecast of its merge."""
+    report = fetch_bot_report(environment)
+    describe = partial(describe_review, item, audience, audience.language, read_live_facts(report))
+    review = describe()
+    if report is STOPPED_BOT_REPORT:
+        return review, None
+    pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in review.pull_requests)
+    arguments = JudgeChecks(pulls, str(get_issue_ref(audience.state, item)))
     environment = {**environment, "ECOS_REQUEST_DEADLINE": str(CHECKS_TIMEOUT_SECONDS)}
     try:
-        judged = call_as_operator(environment, CHECKS_OPERATION, JudgeChecks(pulls))
+        judged = call_as_operator(environment, CHECKS_OPERATION, arguments)
     except (Outage, Misconfigured, UserMistake):
-        return  # The stored results stay, and are marked as such. An older bot lacks the operation.
-    for row, summary in zip(rows, judged.summaries, strict=True):
-        if summary:
-            row.checks = summary
+        return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
+    summaries = dict(zip(pulls, judged.summaries, strict=True))
+    review = describe(judged.forecast)
+    for row in review.pull_requests:
+        row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
+    return review, judged.forecast
 
 
 def show_review(document: object) -> None:

@@ -14,9 +14,15 @@ from bot.errors import Misconfigured, UserMistake
 from bot.features.awareness.stage.description import StageDescription
 from bot.features.checks.review_data import NamedItem
 from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
-from bot.features.merging.listing import MergeListing, fetch_merge_listing
+from bot.features.merging.listing import MergeListing
 from bot.features.merging.policy_key import turn_on_merging
-from bot.features.merging.tools.service import ListOutdated, cancel_merge, describe_merge, request_merge
+from bot.features.merging.tools.service import (
+    ListOutdated,
+    cancel_merge,
+    describe_merge,
+    fetch_judged_listing,
+    request_merge,
+)
 from bot.vocabulary import IssueId, Permission
 
 POLICY_POLL_ATTEMPTS = 50
@@ -69,8 +75,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     listing = MergeListing({}, ())
     described = describe_merge(item, listing, audience, language)
     if may_write and not described.is_running:
-        listing = await fetch_merge_listing(item, audience, send)
-        described = describe_merge(item, listing, audience, language)
+        listing, forecast = await fetch_judged_listing(item, audience, send, waived=())
+        described = describe_merge(item, listing, audience, language, forecast=forecast)
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]

@@ -1,4 +1,4 @@
-"""Answers "can I merge?" with the listing and the checks that a merge uses. No model's verdict has a part in it."""
+"""Sums up the forecast of a merge as the answer to "can I merge?". No model's verdict has a part in it."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -13,17 +13,15 @@ from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.merging.caveats import CaveatKind, MergeCaveat, list_stored_caveats
-from bot.features.merging.foresight import ForeseenStop, foresee_stops, needs_rerun_by_hand
+from bot.features.merging.forecast import forecast_from_state
+from bot.features.merging.forecast_data import LeftOut, MergeForecast
 from bot.features.merging.listing import MergeListing, judge_completion
-from bot.features.merging.selection import (
-    LeftOut,
-    OmissionReason,
-    find_open_pulls,
-    select_pulls,
-)
+from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import explain_caveat, explain_omission
-from bot.features.merging.tools.service import fetch_listing_at_once
+from bot.features.merging.tools.service import JudgedListing, fetch_judged_listing
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.model import State
 from bot.system.tasks import wait_for
@@ -39,14 +37,6 @@ _RERUN_TEXT = message(
     "has a check that failed without its dependency, and ecos may not run it again. "
     "Once that is merged, press Re-run on GitHub."
 )
-_STOP_TEXTS = {
-    ForeseenStop.CONFLICT: message("has a conflict with its base."),
-    ForeseenStop.FAILED_CHECK: message("has a failed check."),
-    ForeseenStop.FAILING_PINS: message("fails its tests with its pins."),
-    ForeseenStop.BEHIND: message("must first be brought up to date with its base."),
-    ForeseenStop.BRANCH_RULES: message("does not meet the rules of its base branch, such as a required review."),
-    ForeseenStop.BROKEN_DEPENDENT: message("is held back, since a pull request that depends on it could not follow."),
-}
 
 
 class MergeAnswer(StrEnum):
@@ -81,7 +71,9 @@ class MergeOutlook:
 
     answer: MergeAnswer
     taken: list[NamedItem]
-    """The pull requests that the request would have, in order."""
+    """The pull requests that would be merged, in order."""
+    can_be_requested: bool
+    """Whether a request would have any pull request, be it one that merges only despite its checks."""
     obstacles: list[MergeNotice]
     """Why pull requests would stop, or be left out."""
     warnings: list[MergeNotice]
@@ -92,19 +84,7 @@ class MergeOutlook:
     """If not, warnings that only GitHub knows of are missing, such as unanswered comments."""
 
 
-@dataclass(frozen=True, kw_only=True)
-class _MergeScope:
-    """What a merge would take and leave out."""
-
-    taken: Sequence[IssueId]
-    left_out: Sequence[LeftOut]
-    caveats: Sequence[MergeCaveat]
-    is_merged: bool
-    is_blocked: bool = False
-    """Whether GitHub is known to block one of ``taken``, be it only until a check has ended."""
-
-
-async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> MergeListing | None:
+async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> JudgedListing | None:
     """Fetch the listing of ``ecos merge``, if the viewer may merge and GitHub gives it soon."""
     audience = viewer.audience
     app = audience.state.app
@@ -115,95 +95,85 @@ async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> M
         if not await viewer.has_permission(Permission.WRITE, repo):
             return None
     with suppress(Outage, TimeoutError):
-        fetch = fetch_listing_at_once(item, audience, parts.calls.ports.github.send)
+        fetch = fetch_judged_listing(item, audience, parts.calls.ports.github.send)
         return await wait_for(fetch, LISTING_TIMEOUT_SECONDS)
     return None
 
 
-def judge_outlook(
+def describe_outlook(
     item: IssueId,
     rows: Mapping[IssueId, PullRow],
-    listing: MergeListing | None,
+    judged: JudgedListing | None,
     audience: Audience,
     *,
     has_unread_pull: bool,
 ) -> MergeOutlook:
-    """Judge a merge of ``item``, whose review has ``rows``. Without a ``listing``, use what ecos has read."""
-    scope = _find_scope(item, rows, listing, audience)
-    foreseen = foresee_stops(rows, listing, audience, taken=scope.taken, left_out=scope.left_out)
-    stops = [
-        MergeNotice(rows[pull].item, words)
-        for pull, stop in foreseen.items()
-        if (words := rows[pull].left_out if stop is ForeseenStop.RED_PREREQUISITE else _STOP_TEXTS[stop])
-    ]
-    warnings = _list_warnings(scope, rows, audience) if scope.taken else []
-    if has_unread_pull or (listing and _has_unshown_head(listing, rows)):
-        answer = MergeAnswer.INCOMPLETE
+    """Sum up a merge of ``item``, whose review has ``rows``. Without GitHub's answer, use what ecos has read."""
+    if judged:
+        listing, forecast = judged
+        caveats = listing.caveats
+        is_merged = listing.is_merged
     else:
-        answer = _choose_answer(scope, rows, audience.state, has_stops=bool(stops), has_warnings=bool(warnings))
+        forecast = forecast_from_state(item, audience)
+        missing, is_merged = judge_completion(item, forecast.listed, forecast.left_out, audience)
+        caveats = (*list_stored_caveats(forecast.listed, audience.state), *missing)
+    listed = {pull: rows[pull] for pull in forecast.listed if pull in rows}
+    caveats = tuple(caveat for caveat in caveats if audience.can_see_item(caveat.item))
+    stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if forecast.will_stop(pull)]
+    warnings = _list_warnings(listed, caveats, audience) if listed else []
+    if has_unread_pull or (judged and _has_unshown_head(listing, rows)):
+        answer = MergeAnswer.INCOMPLETE
+    elif is_merged:
+        answer = MergeAnswer.MERGED
+    else:
+        answer = _choose_answer(forecast, listed, audience.state, has_warnings=bool(warnings))
     return MergeOutlook(
         answer=answer,
-        taken=[rows[pull].item for pull in scope.taken],
-        obstacles=[*stops, *(_describe_omission(row, rows, audience) for row in scope.left_out)],
+        taken=[row.item for pull, row in listed.items() if not forecast.will_stop(pull)],
+        can_be_requested=bool(listed),
+        obstacles=[*stops, *(_describe_omission(row, audience) for row in forecast.left_out)],
         warnings=warnings,
-        missing_issues=sum(row.why is CaveatKind.MISSING and audience.can_see_item(row.item) for row in scope.caveats),
+        missing_issues=sum(caveat.why is CaveatKind.MISSING for caveat in caveats),
         is_on=audience.state.policy.merge,
-        asked_github=listing is not None,
+        asked_github=forecast.asked_github,
     )
 
 
-def _find_scope(
-    item: IssueId, rows: Mapping[IssueId, PullRow], listing: MergeListing | None, audience: Audience
-) -> _MergeScope:
-    if listing:
-        return _MergeScope(
-            taken=[pull for pull in listing.pulls if pull in rows],
-            left_out=listing.left_out,
-            caveats=listing.caveats,
-            is_merged=listing.is_merged,
-            is_blocked=any(remote.mergeable_state == "blocked" for remote in listing.pulls.values()),
-        )
-    own_pulls = find_open_pulls(item, audience)  # A review also has the pull requests around its item.
-    selection = select_pulls(
-        [pull for pull in rows if pull in own_pulls],
-        audience,
-        refused={pull: LeftOut(pull, OmissionReason.WAITS) for pull in rows if rows[pull].left_out},
-        side_pulls=[pull for pull in rows if rows[pull].side_branch],
-    )
-    missing, is_merged = judge_completion(item, selection, audience)
-    caveats = (*list_stored_caveats(selection.taken, audience.state), *missing)
-    return _MergeScope(taken=selection.taken, left_out=selection.left_out, caveats=caveats, is_merged=is_merged)
-
-
-def _list_warnings(scope: _MergeScope, rows: Mapping[IssueId, PullRow], audience: Audience) -> list[MergeNotice]:
-    without_diff = (pull for pull in scope.taken if rows[pull].may_read_code and rows[pull].diff is None)
-    to_rerun = (pull for pull in scope.taken if needs_rerun_by_hand(pull, rows[pull], audience.state))
+def _list_warnings(
+    listed: Mapping[IssueId, PullRow], caveats: Sequence[MergeCaveat], audience: Audience
+) -> list[MergeNotice]:
+    without_diff = (row for row in listed.values() if row.may_read_code and row.diff is None)
+    to_rerun = (row for pull, row in listed.items() if _needs_rerun_by_hand(pull, row, audience.state))
     return [
-        *(MergeNotice(rows[pull].item, _NO_DIFF_TEXT) for pull in without_diff),
-        *(_describe_caveat(caveat, audience) for caveat in scope.caveats if audience.can_see_item(caveat.item)),
-        *(MergeNotice(rows[pull].item, _RERUN_TEXT) for pull in to_rerun),
+        *(MergeNotice(row.item, _NO_DIFF_TEXT) for row in without_diff),
+        *(_describe_caveat(caveat, audience) for caveat in caveats),
+        *(MergeNotice(row.item, _RERUN_TEXT) for row in to_rerun),
     ]
+
+
+def _needs_rerun_by_hand(pull: IssueId, row: PullRow, state: State) -> bool:
+    # The commit that moves a pin starts CI by itself.
+    if row.pins or not row.checks.awaits_rerun:
+        return False
+    return any(needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state))
 
 
 def _choose_answer(
-    scope: _MergeScope, rows: Mapping[IssueId, PullRow], state: State, *, has_stops: bool, has_warnings: bool
+    forecast: MergeForecast, listed: Mapping[IssueId, PullRow], state: State, *, has_warnings: bool
 ) -> MergeAnswer:
-    if scope.is_merged:
-        return MergeAnswer.MERGED
-    if not scope.taken:
-        return MergeAnswer.NO if scope.left_out else MergeAnswer.NO_PULL
-    taken_rows = [rows[pull] for pull in scope.taken]
-    if all(row.merge and row.merge.stage in (MergeStage.WAITING, MergeStage.MERGED) for row in taken_rows):
+    taken = [pull for pull in listed if not forecast.will_stop(pull)]
+    if listed and all(row.is_being_merged for row in listed.values()):
         return MergeAnswer.MERGING
-    if has_stops:
-        return MergeAnswer.NO
-    if _has_stopped_at_same_heads(scope.taken, rows, state):
+    if not taken:
+        return MergeAnswer.NO if listed or forecast.left_out else MergeAnswer.NO_PULL
+    if _has_stopped_at_same_heads(taken, listed, state):
         return MergeAnswer.STOPPED
-    if scope.left_out:
+    if forecast.left_out or len(taken) < len(listed):
         return MergeAnswer.IN_PART
     if has_warnings:
         return MergeAnswer.WITH_WARNINGS
-    return MergeAnswer.AFTER_CHECKS if scope.is_blocked or any(map(_awaits_checks, taken_rows)) else MergeAnswer.YES
+    is_waiting = any(held.pull in listed for held in forecast.held) or any(map(_awaits_checks, listed.values()))
+    return MergeAnswer.AFTER_CHECKS if is_waiting else MergeAnswer.YES
 
 
 def _has_unshown_head(listing: MergeListing, rows: Mapping[IssueId, PullRow]) -> bool:
@@ -219,9 +189,8 @@ def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, 
 
 
 def _awaits_checks(row: PullRow) -> bool:
-    checks = row.checks
-    is_unknown = checks.judged_head is None or checks.is_unstable
-    return is_unknown or any((checks.failed, checks.running, checks.skipped, checks.missing))
+    """Return whether the checks are unknown, or lack a usual one, for which the page's forecast does not ask."""
+    return row.checks.judged_head is None or bool(row.checks.skipped or row.checks.missing)
 
 
 def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
@@ -229,10 +198,8 @@ def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
     return MergeNotice(name_item(caveat.item, audience), words)
 
 
-def _describe_omission(omission: LeftOut, rows: Mapping[IssueId, PullRow], audience: Audience) -> MergeNotice:
+def _describe_omission(omission: LeftOut, audience: Audience) -> MergeNotice:
     item = name_item(omission.pull, audience)
-    if (row := rows.get(omission.pull)) and row.left_out:
-        return MergeNotice(item, row.left_out)
     language = audience.state.policy.language
     words = explain_omission(omission, audience, language, f'ecos plan "{item.name}"')
     return MergeNotice(item, strip_markdown(words))

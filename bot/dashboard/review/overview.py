@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan_stage import may_see_plan_cost
-from bot.dashboard.review.outlook import MergeOutlook, judge_outlook
+from bot.dashboard.review.outlook import MergeOutlook, describe_outlook
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import describe_reviews
@@ -14,7 +14,7 @@ from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.usage import sum_plan_usage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem, Review
-from bot.features.merging.listing import MergeListing
+from bot.features.merging.tools.service import JudgedListing
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.vocabulary import IssueId
 from bot.work.endings import is_done
@@ -36,7 +36,7 @@ class Overview:
 
 
 async def build_overview(
-    plan: IssueId, review: Review, rows: Mapping[IssueId, PullRow], listing: MergeListing | None, viewer: Viewer
+    plan: IssueId, review: Review, rows: Mapping[IssueId, PullRow], judged: JudgedListing | None, viewer: Viewer
 ) -> Overview:
     audience = viewer.audience
     state = audience.state
@@ -45,7 +45,7 @@ async def build_overview(
     issues = sorted(find_contained_work(plan, audience.work))
     work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
-        merge=judge_outlook(plan, rows, listing, audience, has_unread_pull=has_unread_pull),
+        merge=describe_outlook(plan, rows, judged, audience, has_unread_pull=has_unread_pull),
         headline=stage.headline if stage else "",
         finished=[name_item(issue, audience) for issue in issues if is_done(issue, state)],
         work_usage=work_usage,

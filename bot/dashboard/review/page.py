@@ -61,7 +61,14 @@ def _is_served(repo: RepoId, viewer: Viewer) -> bool:
 async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     plan = viewer.find_item(**request.path)
     parts = request.parts
-    review = await load_review(plan, viewer, parts)
+    judged = await try_fetch_listing(plan, viewer, parts)
+    if judged:
+        listing, forecast = judged
+        for pull, remote in listing.pulls.items():
+            parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
+        review = describe_review(plan, viewer.audience, viewer.audience.state.policy.language, viewer.live, forecast)
+    else:
+        review = await load_review(plan, viewer, parts)
     rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
     stored_heads = _list_heads(review)
     review.pull_requests = [*rows.values()]
@@ -75,9 +82,6 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         await _prepare_row(row, pull, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
-    listing = await try_fetch_listing(plan, viewer, parts)
-    for pull, remote in listing.pulls.items() if listing else ():
-        parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
     _, remarking = await asyncio.gather(
         add_branches(fetches, plan, viewer, request),
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
@@ -88,7 +92,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         fit_proofs(row)
     review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
-    overview = await build_overview(plan, review, rows, listing, viewer)
+    overview = await build_overview(plan, review, rows, judged, viewer)
     return ReviewPage(
         **vars(review),
         overview=overview,

@@ -16,7 +16,7 @@ from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import FOLDS, HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
 from bot.features.checks.follow_up import FurtherChecks, request_reread_of_missed_dependencies
 from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
-from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
+from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER, PLAN_NEEDS
 from bot.features.checks.reruns import NEEDS, handle_check_request
 from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -67,7 +67,7 @@ CHECKS = Feature(
         MaintainedAspect(aspect, lambda done: done.text is not None) for aspect in (HEAD_CHECK, QUEUE_CHECK)
     ),
     rules=(handle_check_request,),
-    decision_inputs=(NEEDS,),
+    decision_inputs=(NEEDS, PLAN_NEEDS),
     workers=(FurtherChecks,),
     follow_ups=(FollowUp(request_refresh_if_outdated, HEAD_CHECK), FollowUp(request_reread_of_missed_dependencies)),
     final_rules=(list_check_refreshes,),

@@ -1,18 +1,36 @@
 """Defines the command ``/ecos plan``, which shows in which order interdependent open pull requests can merge."""
 
+from contextlib import suppress
+
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.errors import Outage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
-from bot.features.merging.selection import preview_merge
-from bot.features.merging.texts import explain_merging_alone
+from bot.features.merging.commands import make_thread_audience
+from bot.features.merging.forecast import fetch_forecast, forecast_from_state
+from bot.features.merging.forecast_data import MergeForecast
+from bot.features.merging.forecast_texts import ExplainedOrder, explain_order
+from bot.features.merging.listing import fetch_merge_listing, may_merge
 from bot.frozen import dataclass
+from bot.github.port import Call, Outcome
+from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
+from bot.orchestrator.inputs.name_lookup import look_up_mention
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
 from bot.orchestrator.say.wording import truncate_list
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.state.cycles import ItemPath
@@ -37,6 +55,16 @@ class PlanShown(Message):
     """The reply that shows the merge order for ``item``."""
 
     item: IssueId
+    forecast: MergeForecast | None = None
+    """What GitHub showed when the command was given. Without it, the reply says what ecos has read."""
+
+
+@kind("merge-foreseen")
+class MergeForeseen(FeatureDetail):
+    """What a merge of ``item`` would do, as read from GitHub for ``/ecos plan``."""
+
+    item: IssueId
+    forecast: MergeForecast
 
 
 PLAN_COMMAND_SPEC = CommandSpec(
@@ -54,27 +82,56 @@ PLAN_COMMAND_SPEC = CommandSpec(
 
 def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
     target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
-    return CommandAnswer(target if isinstance(target, MistakeNoted) else PlanShown(target))
+    if isinstance(target, MistakeNoted):
+        return CommandAnswer(target)
+    foreseen = situation.observed.details.get(MergeForeseen)
+    return CommandAnswer(PlanShown(target, foreseen.forecast if foreseen and foreseen.item == target else None))
+
+
+async def _gather_forecast(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Ask GitHub for the first ``/ecos plan`` of a comment, if its writer could ask for a merge there."""
+    written = asked.inbound
+    state = asked.state
+    command = next((command for command, _ in asked.commands if isinstance(command, Plan)), None)
+    if not (command and state.policy.merge and isinstance(written, CommentWritten) and written.item.id in state.items):
+        return (), ()
+
+    async def send(call: Call) -> Outcome:
+        (outcome,) = await ask_github(asking, (call,), asked.own)
+        return outcome
+
+    item = written.item.id
+    audience = make_thread_audience(item, asked)
+    if command.target and (named := look_up_mention(command.target, audience.where, state)):
+        item = named[1]
+    reads = ReadRound(send, run_in_turn)
+    with suppress(Outage):
+        is_known = item in state.items and audience.can_see_item(item)
+        if is_known and await may_merge(written.comment.author, [written.item.id], state, reads):
+            listing = await fetch_merge_listing(item, audience, reads)
+            forecast = await fetch_forecast(item, listing, audience, reads, with_history=True)
+            return (MergeForeseen(item, forecast),), ()
+    return (), ()
 
 
 PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
+PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_forecast)
 
 
 def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    preview = preview_merge(message.item, audience)
-    order = preview.order
+    forecast = message.forecast or forecast_from_state(message.item, audience)
+    explained = explain_order(message.item, forecast, audience, audience.language)
+    order = explained.order
     name = audience.render_item_link(message.item)
     if not (order.free or order.stopped):
         return str(say.plan_empty(name=name))
     free_lines = [
-        f"{position}. {_render_merge_step(step, audience, free=True)}" for position, step in enumerate(order.free, 1)
+        f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
+        for position, step in enumerate(order.free, 1)
     ]
-    stopped_lines = []
-    for step in order.stopped:
-        why = preview.alone.get(step.item)
-        remark = f" · {explain_merging_alone(step.item, why, audience, audience.language)}" if why else ""
-        stopped_lines.append(f"- {_render_merge_step(step, audience)}{remark}")
+    stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
+    may_know_less = audience.state.policy.merge and free_lines and not forecast.asked_github
     parts = (
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),
@@ -82,12 +139,13 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         "\n".join(truncate_list(stopped_lines, audience)),
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(_render_partly_merged_cycle(path, audience) for path in order.halves),
+        say.plan_unasked() if may_know_less else "",
         say.plan_foot() if audience.where is None else "",
     )
     return "\n\n".join(str(part) for part in parts if part)
 
 
-def _render_merge_step(step: MergeStep, audience: Audience, *, free: bool = False) -> str:
+def _render_merge_step(step: MergeStep, explained: ExplainedOrder, audience: Audience, *, free: bool = False) -> str:
     """Render one pull request of the merge order, with its head commit and what it waits for."""
     say = TEXTS[audience.language]
     waits = (
@@ -107,6 +165,7 @@ def _render_merge_step(step: MergeStep, audience: Audience, *, free: bool = Fals
             waits=Markdown(", ").join(waits),
             more=max(0, len(step.waits) - MAX_NAMES_PER_SENTENCE),
             unread=say.misread(count=step.unread) if step.unread else "",
+            remark=explained.remarks.get(step.item, ""),
         )
     )
 

@@ -18,12 +18,14 @@ from bot.features.checks.review_data import (
     UnchangedIssue,
 )
 from bot.features.merging.check_summary import summarize_stored_checks
+from bot.features.merging.forecast import forecast_from_state
+from bot.features.merging.forecast_data import MergeForecast
+from bot.features.merging.forecast_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.merging.harms import describe_harmful_landings
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.selection import MergePreview, list_pulls_in_cycle, preview_merge
 from bot.features.merging.tested_texts import announce_gap, announce_test
 from bot.features.merging.testers import find_last_gap, preview_merge_test
-from bot.features.merging.texts import describe_stage, explain_cycle, explain_merging_alone
+from bot.features.merging.texts import describe_stage
 from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
@@ -54,11 +56,16 @@ from bot.work.reasons import TAKEN_STATUSES, ReasonKind
 from bot.work.texts import render_reason
 
 
-def describe_review(plan: IssueId, audience: Audience, language: Language, live: LiveFacts) -> Review:
-    """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers."""
-    preview = preview_merge(plan, audience)
-    steps = (*preview.order.free, *preview.order.stopped)
-    pulls = [_describe_pull(step, preview, audience, language) for step in steps]
+def describe_review(
+    plan: IssueId, audience: Audience, language: Language, live: LiveFacts, forecast: MergeForecast | None = None
+) -> Review:
+    """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
+
+    Without a ``forecast`` from GitHub, the merge is judged from what ecos has read.
+    """
+    explained = explain_order(plan, forecast or forecast_from_state(plan, audience), audience, language)
+    steps = (*explained.order.free, *explained.order.stopped)
+    pulls = [_describe_pull(step, explained, audience, language) for step in steps]
     covered = {step.item for step in steps}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     work = audience.work
@@ -118,16 +125,7 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
     return list(rows.values())
 
 
-def _explain_omission(pull: IssueId, preview: MergePreview, audience: Audience, language: Language) -> str | None:
-    """Say why a merge leaves ``pull`` out, unless the list of its dependencies says it all."""
-    if why := preview.alone.get(pull):
-        return strip_markdown(explain_merging_alone(pull, why, audience, language))
-    if cycle := list_pulls_in_cycle(pull, preview.order, audience):
-        return strip_markdown(explain_cycle(cycle, audience, language))
-    return None
-
-
-def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, language: Language) -> PullReview:
+def _describe_pull(step: MergeStep, explained: ExplainedOrder, audience: Audience, language: Language) -> PullReview:
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
@@ -136,6 +134,8 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
     flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
     delivered = list_delivered_commits(pull, state)
     is_untested = has_untested_commits(pull, head, state)
+    is_stopped = step in explained.order.stopped
+    stop = explain_stop(pull, explained, audience, language) if is_stopped else None
     return PullReview(
         item=name_item(pull, audience),
         by=name_pull_maker(pull, state),
@@ -152,8 +152,8 @@ def _describe_pull(step: MergeStep, preview: MergePreview, audience: Audience, l
         ],
         side_branch=bool(branches and branches.base),
         checks=summarize_stored_checks(pull, audience),
-        stopped=step in preview.order.stopped,
-        left_out=_explain_omission(pull, preview, audience, language),
+        stopped=is_stopped,
+        left_out=strip_markdown(stop) if stop else None,
         waits_for=[_describe_dependency(wait, audience) for wait in step.waits],
         unknown_dependencies=step.unread,
         changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),

@@ -128,7 +128,7 @@ class PullReview:
     stopped: bool
     """Whether it cannot merge yet."""
     left_out: str | None
-    """Why a merge leaves it out."""
+    """Why a merge leaves it out, or stops at it."""
     waits_for: list[AwaitedItem]
     unknown_dependencies: int
     changes_requested: bool

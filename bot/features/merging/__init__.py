@@ -1,5 +1,6 @@
 """Merges pull requests in order: a person asks once, and ecos merges the commits that the person could see.
 
-``listing`` says what a request would take. ``tools/`` and ``commands`` make the request. ``worker`` does the
-waiting, ``verdict`` reads GitHub to say what is next for one pull request, and ``write`` merges it.
+``listing`` says what a request would take, and ``tools/`` and ``commands`` make it. ``judge`` says what holds each
+pull request, from the facts that ``stored_facts`` and ``fact_reader`` gather. ``forecast`` has that answer for the
+views, ``worker`` does the waiting, and ``write`` merges.
 """

@@ -130,6 +130,8 @@ class MergeListRow:
     """How far its merge has got. It is empty before a request."""
     gap: str = ""
     """The keys of what ``test`` names as not checked, with spaces between them."""
+    will_stop: bool = False
+    """Whether a new request would stop at the pull request, for the reason in ``note``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,6 +145,7 @@ class ListMerge:
     offers: tuple[MergeTestOffer, ...] = ()
     """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
+    despite_checks: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,9 +190,10 @@ class RequestMerge:
 
 @dataclass(frozen=True, slots=True)
 class JudgeChecks:
-    """Asks how the checks of ``pulls`` stand on GitHub now."""
+    """Asks how the checks of ``pulls`` stand on GitHub now, and what a merge of ``item`` would do."""
 
     pulls: tuple[str, ...]
+    item: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -220,14 +224,6 @@ class CheckSummary:
     """Whether a rule of the base would stop a merge, and no check that is open or has failed explains that."""
     awaits_rerun: bool = False
     """Whether checks have failed only without a dependency, so that a merge waits for their next run."""
-
-
-@dataclass(frozen=True, slots=True)
-class JudgedChecks:
-    """The answer to ``JudgeChecks``."""
-
-    summaries: tuple[CheckSummary | None, ...]
-    """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,29 +4,24 @@ A pull request waits only for an earlier one. If that one may be waiting for it 
 which holds nothing back. So no two wait for each other.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from bot.features.merging.candidate import Hold, MergeCandidate, UpdateBranch
 from bot.features.merging.check_verdict import CHECK_OVERDUE_AFTER
 from bot.features.merging.dependencies import select_prerequisites
-from bot.features.merging.whole_plan import find_related_pulls
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_pin_stage
-from bot.vocabulary import HOUR
+from bot.vocabulary import HOUR, IssueId
 
 MAX_TURN = HOUR
 """How long a test or a check that does not end holds up the unrelated pull requests of its base."""
 
 
-def judge_queue(candidate: MergeCandidate, step: Hold | UpdateBranch) -> Hold | None:
+def judge_queue(candidate: MergeCandidate, step: Hold | UpdateBranch, related: Collection[IssueId]) -> Hold | None:
     """Return the wait for another merge that would outdate ``step``, which is a test or an update."""
-    earlier = list(_list_earlier_on_base(candidate))
-    if not earlier:
-        return None
-    related = find_related_pulls(candidate)
-    for request, other in reversed(earlier):
+    for request, other in reversed(list(_list_earlier_on_base(candidate))):
         if other.pull not in related:
             if _is_advancing(request, other, candidate):
                 return Hold(MergeStage.WAITING, MergeNote(MergeCause.QUEUED, items=(other.pull,)))

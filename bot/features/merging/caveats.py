@@ -11,11 +11,15 @@ from bot.frozen import dataclass
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.sync.branch_work import fetch_branch_work
+from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.deliveries import has_ignored_failures, has_uncovered_work, map_weakening_commits
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId
+from bot.vocabulary import Instant, IssueId, ItemState
 from bot.work.manual_steps import is_manual_step
 
 
@@ -93,6 +97,27 @@ async def list_pulls_with_unread_commands(
         if (remote := find_remote_repository(pull.repo, state, send))
         if await has_unread_command(pull, remote, state, before)
     ]
+
+
+async def add_removal_caveats(
+    caveats: tuple[MergeCaveat, ...], pulls: Mapping[IssueId, MergeablePull], state: State, send: Send
+) -> tuple[MergeCaveat, ...]:
+    """Return ``caveats`` with a warning for each open issue whose work has left one of ``pulls``. Raises Outage."""
+    removed = set[IssueId]()
+    returned = set[IssueId]()
+    for pull, remote_pull in pulls.items():
+        issues = set(list_removed_issues(pull, state))
+        if is_head_unread(pull, remote_pull.head_commit, state):
+            work = await fetch_branch_work(pull, state, send)
+            returned |= issues.intersection(work.kept)
+            issues.update(lost.issue for lost in work.lost)
+        removed |= issues
+    warnings = (
+        MergeCaveat(issue, CaveatKind.WORK_REMOVED)
+        for issue in sorted(removed - returned)
+        if has_state(issue, ItemState.OPEN, state)
+    )
+    return (*warnings, *(caveat for caveat in caveats if caveat.item not in removed))
 
 
 def list_missing_issues(

@@ -20,8 +20,10 @@ from bot.state.check_judge import (
     list_usual_checks,
     may_lack_usual_check,
 )
-from bot.vocabulary import FOREVER
+from bot.vocabulary import FOREVER, Instant
 
+STATES_THAT_MEET_RULES = ("clean", "has_hooks", "unstable")
+"""The values of GitHub's ``mergeable_state`` with which no rule of the base forbids a merge."""
 RECENT_PULLS_TO_LIST = 20
 """The number of pull requests from which the samples are chosen."""
 _EVENTS_WITHOUT_PUSH = ("dynamic", "schedule", "workflow_dispatch", "issues", "issue_comment")
@@ -33,32 +35,33 @@ class PullChecks:
     """The checks of a pull request's head, with their judgment."""
 
     report: CheckReport
-    results: CiResults
-    required: tuple[str, ...]
+    results: CiResults = CiResults((), (), is_whole=True)
+    required: tuple[str, ...] = ()
     """The names of the checks that the rules of its base require."""
+    ready_at: Instant = Instant(0)
+    """When the pull request left its draft, or ``FOREVER`` if it has not. It is read only if a check was skipped."""
 
-    def is_contradicted_by(self, pull: MergeablePull) -> bool:
-        """Return whether GitHub says that a check of ``pull`` has not passed, while ecos sees only passes."""
-        is_unexplained = pull.mergeable_state == "unstable" and not self.results.explains_unstable
+    def is_contradicted_by(self, mergeable_state: str) -> bool:
+        """Return whether GitHub says that a check has not passed, while ecos sees only passes."""
+        is_unexplained = mergeable_state == "unstable" and not self.results.explains_unstable
         return is_unexplained and self.report.outcome is CheckOutcome.PASSED
 
 
-async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository) -> PullChecks:
-    """Judge the head of ``pull``. It must have the required checks, and those that all recent pull requests had."""
+async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, with_history: bool = True) -> PullChecks:
+    """Judge the head of ``pull``. It must have the required checks, and ``with_history`` also the usual ones."""
     results = await fetch_ci_results(pull.head_commit, remote)
-    checks: Sequence[CheckResult] = results.checks
-    has_skipped = any(check.outcome is CheckOutcome.SKIPPED for check in checks)
-    if has_skipped:
-        checks = await _mark_results_of_draft(checks, pull, remote)
+    has_skipped = any(check.outcome is CheckOutcome.SKIPPED for check in results.checks)
+    ready_at = await _fetch_ready_time(pull, remote) if has_skipped else Instant(0)
+    checks = _mark_results_of_draft(results.checks, ready_at)
     required = await remote.fetch_required_checks(pull.base_name)
     expected = list_required_checks((name for name in required if not ci.is_own_check(name)), checks)
-    if pull.meets_branch_rules:
+    if pull.mergeable_state in STATES_THAT_MEET_RULES:
         # GitHub has seen the others pass: ecos may not read them, or they are on the trial merge.
         present = {check.key for check in checks}
         expected = [check for check in expected if check.key in present]
-    if not judge_checks(checks).failed:
+    if with_history and not judge_checks(checks).failed:
         expected += await _fetch_usual_checks(pull, checks, remote, minds_drafts=has_skipped)
-    return PullChecks(judge_checks(checks, expected), results, required)
+    return PullChecks(judge_checks(checks, expected), results, required, ready_at)
 
 
 async def fetch_branch_commit_report(
@@ -103,16 +106,16 @@ async def _fetch_common_checks(
         closed_at = to_instant(other.closed_at) if other.closed_at else FOREVER
         earlier = [check for check in checks if check.began <= closed_at]
         if minds_drafts:
-            earlier = await _mark_results_of_draft(earlier, other, remote)
+            earlier = _mark_results_of_draft(earlier, await _fetch_ready_time(other, remote))
         history.append(earlier)
         if not may_lack_usual_check(history, results):
             break
     return list_usual_checks(history, results)
 
 
-async def _mark_results_of_draft(
-    results: Sequence[CheckResult], pull: MergeablePull, remote: RemoteRepository
-) -> list[CheckResult]:
-    """Return ``results``, with ``on_draft`` set for those that began before ``pull`` was ready for review."""
-    ready_at = FOREVER if pull.draft else await remote.fetch_ready_time(pull.number)
+async def _fetch_ready_time(pull: MergeablePull, remote: RemoteRepository) -> Instant:
+    return FOREVER if pull.draft else await remote.fetch_ready_time(pull.number)
+
+
+def _mark_results_of_draft(results: Sequence[CheckResult], ready_at: Instant) -> list[CheckResult]:
     return [replace(check, on_draft=check.began <= ready_at) for check in results]

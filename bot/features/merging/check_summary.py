@@ -16,6 +16,7 @@ from bot.state.feature_tables.ci_runs import (
     judge_stored_checks,
     list_failed_head_runs,
 )
+from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.vocabulary import IssueId
 
 
@@ -34,7 +35,7 @@ async def fetch_check_summary(pull: IssueId, audience: Audience, send: Send) -> 
     checks = await fetch_pull_checks(remote_pull, remote)
     return replace(
         _summarize(checks.report, pull, audience),
-        is_unstable=checks.is_contradicted_by(remote_pull),
+        is_unstable=checks.is_contradicted_by(remote_pull.mergeable_state),
         judged_head=remote_pull.head_commit,
         is_blocked=remote_pull.mergeable_state == "blocked" and _is_block_final(checks),
     )
@@ -66,7 +67,8 @@ def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckS
     return CheckSummary(
         passed=len(report.passed),
         failed=tuple(failed),
-        awaits_rerun=bool(failed) and not list_final_failures(pull, report, audience.state),
+        awaits_rerun=bool(failed)
+        and not list_final_failures(report, find_last_dependency_merge_time(pull, audience.state)),
         running=list_check_names(report.running),
         skipped=list_check_names(report.skipped),
         missing=list_check_names(report.missing),

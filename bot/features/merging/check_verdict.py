@@ -2,10 +2,9 @@
 
 from collections.abc import Iterable, Sequence
 
-from bot.features.merging.candidate import WAIT, Hold, MergeCandidate
-from bot.features.merging.check_reports import PullChecks
-from bot.features.merging.remote_repository import MergeablePull
-from bot.github.objects import to_instant
+from bot.features.merging.candidate import WAIT, Hold
+from bot.features.merging.check_reports import STATES_THAT_MEET_RULES, PullChecks
+from bot.features.merging.pull_facts import MergeFacts, PullFacts
 from bot.state.check_judge import (
     CheckOutcome,
     CheckReport,
@@ -14,61 +13,82 @@ from bot.state.check_judge import (
     list_required_checks,
     make_check_key,
 )
-from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
-from bot.state.model import State
-from bot.vocabulary import Duration, IssueId
+from bot.vocabulary import Duration, Instant
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
+MAX_WAIT_FOR_SKIPPED_CHECK = Duration(120_000)
+"""The time that a check which was skipped on a draft gets to start, once the pull request is ready."""
 CHECK_OVERDUE_AFTER = Duration(60_000)
 """After this time, a check that has not come is named even while others run."""
 
 
-def find_check_hold(candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks) -> Hold | None:
+def find_check_hold(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
-    if candidate.ignores_checks:
+    if merge.ignores_checks(facts):
         return None
+    checks = facts.checks
     report = checks.report
     if report.failed:
-        return _judge_failures(candidate, checks)
+        return _judge_failures(facts)
     if report.skipped and not report.running:
         return _wait_for(MergeCause.CHECKS_SKIPPED, report.skipped)
-    if report.missing and (_is_overdue(candidate) or not report.running):
+    if report.missing and (_is_overdue(facts, merge) or not report.running):
         if required := _select_required(report.missing, checks):
             return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, required, report.running)
         return _wait_for(MergeCause.CHECKS_MISSING, report.missing, report.running)
-    if report.running:
-        return _wait_for(MergeCause.CHECKS_RUNNING, report.running)
-    may_be_too_early = candidate.now < to_instant(remote_pull.updated_at) + CHECKS_GRACE_PERIOD
+    if awaited := report.running or _list_checks_that_may_start(facts, merge.now):
+        return _wait_for(MergeCause.CHECKS_RUNNING, awaited)
+    may_be_too_early = merge.now < facts.shown.updated_at + CHECKS_GRACE_PERIOD
     return WAIT if may_be_too_early and not report.passed else None
 
 
-def judge_merge_state(candidate: MergeCandidate, remote_pull: MergeablePull, checks: PullChecks) -> Hold | None:
+def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     """Decide from GitHub's ``mergeable_state`` whether to wait or to stop. ``None`` allows the merge.
 
     ecos obeys the branch's rules itself, since GitHub would let an administrator's token bypass them.
     """
-    if remote_pull.mergeable_state == "behind":
-        return Hold(MergeStage.BEHIND)
-    if remote_pull.mergeable_state == "blocked":
-        return judge_blocked(checks, is_overdue=_is_overdue(candidate))
-    if checks.is_contradicted_by(remote_pull) and not candidate.ignores_checks:
-        is_whole = checks.results.is_whole
-        return _wait_for(MergeCause.UNSTABLE if is_whole else MergeCause.CHECKS_UNREADABLE, ())
-    can_merge = remote_pull.mergeable and remote_pull.meets_branch_rules and not remote_pull.draft
-    return None if can_merge else WAIT
+    shown = facts.shown
+    checks = facts.checks
+    if shown.mergeable_state == "behind":
+        return WAIT if facts.pinned.may_update else Hold(MergeStage.BEHIND)
+    if shown.mergeable_state == "blocked":
+        return judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
+    if checks.is_contradicted_by(shown.mergeable_state) and not merge.ignores_checks(facts):
+        return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
+    return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
 
 
-def list_final_failures(pull: IssueId, report: CheckReport, state: State) -> list[CheckResult]:
+def judge_merge_state_in_advance(facts: PullFacts, merge: MergeFacts) -> Hold | None:
+    """Return what GitHub has against a pull request, as far as its unmerged dependencies cannot be the cause."""
+    hold = judge_merge_state(facts, merge)
+    if not (facts.checks.results.open_gates or facts.is_built_on_unseen_code):
+        return None if hold == WAIT else hold
+    # ecos's own gate, or a check that lacks the dependency, may be all that GitHub objects to.
+    is_rule_unmet = hold == Hold(MergeStage.PROTECTED) and facts.checks.report.outcome is CheckOutcome.PASSED
+    return hold if is_rule_unmet or hold == Hold(MergeStage.BEHIND) else None
+
+
+def list_final_failures(report: CheckReport, dependency_merged_at: Instant) -> list[CheckResult]:
     """List the failed checks that stop a merge. One that began before a dependency was merged is run again."""
-    merged_at = find_last_dependency_merge_time(pull, state)
-    return [check for check in report.failed if not merged_at or check.began > merged_at]
+    return [check for check in report.failed if not dependency_merged_at or check.began > dependency_merged_at]
 
 
-def _judge_failures(candidate: MergeCandidate, checks: PullChecks) -> Hold:
+def _list_checks_that_may_start(facts: PullFacts, now: Instant) -> list[CheckResult]:
+    """List the checks that were skipped on the draft, for as long as its end may still start them."""
+    ready_at = max(facts.checks.ready_at, facts.pinned.ready_at)
+    if now >= ready_at + MAX_WAIT_FOR_SKIPPED_CHECK:
+        return []
+    results = facts.checks.results.checks
+    started = {check.key for check in results if check.outcome is not CheckOutcome.SKIPPED or check.began > ready_at}
+    return [check for check in results if check.key not in started]
+
+
+def _judge_failures(facts: PullFacts) -> Hold:
     """Stop for the failed checks, unless all of them are run again."""
-    failed = list_final_failures(candidate.pinned.pull, checks.report, candidate.audience.state)
+    checks = facts.checks
+    failed = list_final_failures(checks.report, facts.dependency_merged_at)
     if not failed:
         return _wait_for(MergeCause.CHECKS_TO_RERUN, checks.report.failed)
     if required := _list_failed_required(checks):
@@ -100,9 +120,9 @@ def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Hold:
     return Hold(MergeStage.PROTECTED, note)
 
 
-def _is_overdue(candidate: MergeCandidate) -> bool:
-    waits_since = max(candidate.request.at, candidate.pinned.ready_at)
-    return candidate.now >= waits_since + CHECK_OVERDUE_AFTER
+def _is_overdue(facts: PullFacts, merge: MergeFacts) -> bool:
+    waits_since = max(merge.request.at, facts.pinned.ready_at)
+    return merge.now >= waits_since + CHECK_OVERDUE_AFTER
 
 
 def _list_failed_required(checks: PullChecks) -> list[CheckResult]:

@@ -21,19 +21,20 @@ def list_stray_waivers(waived: Iterable[IssueId], pulls: Collection[IssueId], st
     return tuple(item for item in waived if item not in pulls and not has_state(item, ItemState.MERGED, state))
 
 
-def format_waiver_command(pull: IssueId, audience: Audience) -> str:
+def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | None = None) -> str:
     """Write the command that repeats the last request with ``pull``, and merges that one despite its checks.
 
-    Readers on GitHub get a comment for the thread of that request, and others a command for the terminal.
+    With ``item``, it is a new request for that. Readers on GitHub get a comment for the thread of the request,
+    and others a command for the terminal.
     """
     state = audience.state
     requests = MERGE_REQUESTS.of(state)
     items = [
-        item
-        for item, request in requests.items()
-        if audience.can_see_item(item) and any(pinned.pull == pull for pinned in request.pulls)
+        asked
+        for asked, request in requests.items()
+        if audience.can_see_item(asked) and any(pinned.pull == pull for pinned in request.pulls)
     ]
-    item = max(items, key=lambda item: requests[item].entry, default=pull)
+    item = item or max(items, key=lambda asked: requests[asked].entry, default=pull)
     is_comment = audience.where is not None
 
     def format_item(named: IssueId) -> str:
@@ -45,7 +46,7 @@ def format_waiver_command(pull: IssueId, audience: Audience) -> str:
         return f"{command} --despite-checks"
     options = [
         f"--despite-checks-of {format_item(pinned.pull)}"
-        for pinned in requests[item].pulls
+        for pinned in (requests[item].pulls if item in items else [PinnedPull(pull, "", "")])
         if pinned.pull == pull or (pinned.despite_checks and pinned.stage is not MergeStage.MERGED)
         if audience.can_see_item(pinned.pull)
     ]

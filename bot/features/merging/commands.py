@@ -12,11 +12,12 @@ from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
-from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
+from bot.features.merging.forecast_data import LeftOut
+from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.remarks import is_by_person
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
-from bot.features.merging.selection import LeftOut, find_open_pulls
+from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefusalReason, MergeRefused
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
@@ -167,11 +168,11 @@ def _list_cancellable_pulls(asked: GatherRequest) -> tuple[MergeCancellable, ...
     if not isinstance(written, CommentWritten) or written.item.id not in state.items:
         return ()
     item = written.item.id
-    pulls = find_open_pulls(item, _make_audience(item, asked))
+    pulls = find_open_pulls(item, make_thread_audience(item, asked))
     return (MergeCancellable(tuple(sorted(pulls)), is_merge_under_way(item, state)),)
 
 
-def _make_audience(item: IssueId, asked: GatherRequest) -> Audience:
+def make_thread_audience(item: IssueId, asked: GatherRequest) -> Audience:
     repository = asked.state.repositories[item.repo].snapshot
     return Audience(asked.state, lambda _: None, "", repository, asked.now)
 
@@ -193,7 +194,9 @@ async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources
         return (MergeListed((), (), (), may_write=True),)
     if not await may_merge(comment.author, [item], state, send):
         return (MergeListed((), (), (), may_write=False),)
-    listing = await fetch_merge_listing(item, _make_audience(item, asked), send, comment.created_at)
+    audience = make_thread_audience(item, asked)
+    listing = await fetch_merge_listing(item, audience, send, comment.created_at)
+    listing = await add_caveats(listing, state, send, comment.created_at)
     asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)

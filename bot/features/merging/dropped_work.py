@@ -1,8 +1,7 @@
-"""The guard that keeps the work of a dropped issue from being merged. Its coroutines raise Outage."""
+"""Finds the dropped issues whose work a pull request still has. Its coroutines raise Outage."""
 
 from collections.abc import Iterable, Sequence
 
-from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.caveats import CaveatKind, MergeCaveat
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.issue_states import fetch_not_planned, is_not_planned
@@ -12,18 +11,11 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_readings import get_branch_reading, is_head_unread
 from bot.state.feature_tables.drops import DROPS, is_drop_pending, list_pending_drops
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.merges import MergeCause, MergeNote
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 from bot.work.pulls import list_issues_worked_on
-
-
-async def judge_dropped_work(candidate: MergeCandidate, send: Send) -> Hold | None:
-    """Stop the merge if GitHub shows the pull request with dropped work. No option overrides that."""
-    pinned = candidate.pinned
-    issues = await fetch_dropped_issues(pinned.pull, pinned.head, candidate.audience.state, send)
-    return Hold(MergeStage.CANCELLED, build_drop_note(issues)) if issues else None
 
 
 def build_drop_note(issues: Sequence[IssueId]) -> MergeNote:

@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.github.changes import ChangedComment, ListEndpoint, Review
 from bot.github.objects import GitHubAccount, parse_review_verdict, to_actor, to_instant
 from bot.record.snapshots import Verdict
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
 from bot.state.feature_tables.repairs import RepairReason, get_repair_state
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
@@ -19,7 +19,6 @@ MIN_WAIT_FOR_COMMAND = Duration(30_000)
 """How long any new command holds up a merge. ecos can learn that a thread has changed before it reads the comment."""
 MAX_WAIT_FOR_COMMAND = Duration(20 * 60_000)
 """How long a command that ecos has not carried out yet holds up a merge. Its webhook may never come."""
-_CHANGES_REQUESTED = Hold(MergeStage.CHANGES_REQUESTED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,17 +31,15 @@ class _Text:
     body: str | None
 
 
-def judge_known_requests(candidate: MergeCandidate) -> Hold | None:
-    """Stop for a review or ``/ecos repair`` that ecos has read. Its own repairs and tests do not count."""
-    requests = get_repair_state(candidate.pinned.pull, candidate.audience.state).requests
-    is_overruled = any(
+def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bool:
+    """Return whether ecos has read a later review or ``/ecos repair``. Its own repairs and tests do not count."""
+    return any(
         request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
         and not request.by_agent
-        and request.at > candidate.request.informed_at
-        and request.written >= candidate.request.informed_second
-        for request in requests
+        and request.at > merge_request.informed_at
+        and request.written >= merge_request.informed_second
+        for request in get_repair_state(pull, state).requests
     )
-    return _CHANGES_REQUESTED if is_overruled else None
 
 
 async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Hold | None:
@@ -61,7 +58,7 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
     }
     for reviewer, verdict in last_verdicts.items():
         if verdict is Verdict.CHANGES_REQUESTED and await remote.may_triage(reviewer):
-            return _CHANGES_REQUESTED
+            return Hold(MergeStage.CHANGES_REQUESTED)
     texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
     for text in (*texts, *await _fetch_later_comments(candidate, remote)):
         if _may_be_unread_command(text, candidate) and await remote.may_triage(to_actor(text.user)):

@@ -5,6 +5,7 @@ from dataclasses import field
 
 from bot.features.merging.caveats import (
     MergeCaveat,
+    add_removal_caveats,
     list_missing_issues,
     list_pulls_with_remarks,
     list_pulls_with_unread_commands,
@@ -12,24 +13,22 @@ from bot.features.merging.caveats import (
 )
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
+from bot.features.merging.forecast_data import LeftOut, OmissionReason
 from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,
     find_remote_repository,
     is_any_obstacle_unmet,
 )
-from bot.features.merging.removed_work import add_removal_caveats
 from bot.features.merging.selection import (
-    LeftOut,
     MergeSelection,
-    OmissionReason,
     find_open_pulls,
     find_parts,
     select_pulls,
     sort_for_merging,
 )
 from bot.features.merging.testers import mark_late_tests, plan_merge_test
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
@@ -116,31 +115,44 @@ async def fetch_merge_listing(
     if just_closed := await _find_just_closed(selection, audience, send):
         selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     pulls = {pull: shown[pull] for pull in selection.taken}
-    left_out = selection.left_out
-    missing, is_merged = judge_completion(item, selection, audience, just_merged)
+    missing, is_merged = judge_completion(item, selection.taken, selection.left_out, audience, just_merged)
+    updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
+    return MergeListing(
+        pulls=pulls,
+        left_out=selection.left_out,
+        caveats=tuple(missing),
+        is_merged=is_merged,
+        dependents=map_dependents([pull for pull in shown if pull not in of_outsiders], audience),
+        trusted=frozenset(trusted),
+        updatable=frozenset(updatable),
+    )
+
+
+async def add_caveats(listing: MergeListing, state: State, send: Send, written_at: Instant = FOREVER) -> MergeListing:
+    """Return ``listing`` with the warnings about its pull requests. Raises Outage."""
+    pulls = listing.pulls
     caveats = (
         *list_stored_caveats(pulls, state),
         *await list_pulls_with_remarks(pulls, state, send),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
         *await fetch_drop_caveats(pulls, state, send),
-        *missing,
+        *listing.caveats,
     )
-    dependents = map_dependents([pull for pull in shown if pull not in of_outsiders], audience)
-    caveats = await add_removal_caveats(caveats, pulls, state, send)
-    updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
-    return MergeListing(
-        pulls, left_out, caveats, is_merged, dependents, trusted=frozenset(trusted), updatable=frozenset(updatable)
-    )
+    return replace(listing, caveats=await add_removal_caveats(caveats, pulls, state, send))
 
 
 def judge_completion(
-    item: IssueId, selection: MergeSelection, audience: Audience, just_merged: Collection[IssueId] = ()
+    item: IssueId,
+    taken: Sequence[IssueId],
+    left_out: Sequence[LeftOut],
+    audience: Audience,
+    just_merged: Collection[IssueId] = (),
 ) -> tuple[list[MergeCaveat], bool]:
-    """Return a warning for each issue of ``item`` that ``selection`` lacks, and whether all work is merged already."""
+    """Return a warning for each issue of ``item`` that ``taken`` lack, and whether all work is merged already."""
     parts = find_parts(item, audience, FOREVER)
-    missing = list_missing_issues(parts - {item}, [*selection.taken, *just_merged], audience)
+    missing = list_missing_issues(parts - {item}, [*taken, *just_merged], audience)
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
-    return missing, bool(has_merges or just_merged) and not (selection.taken or selection.left_out or missing)
+    return missing, bool(has_merges or just_merged) and not (taken or left_out or missing)
 
 
 async def _may_need_update(pull: IssueId, remote_pull: MergeablePull, state: State, send: Send) -> bool:

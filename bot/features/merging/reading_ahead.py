@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.features.merging.candidate import MergeCandidate
 from bot.features.merging.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_checks
-from bot.features.merging.dropped_work import fetch_dropped_issues, judge_dropped_work
+from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.later_words import has_unread_command, judge_unread_words
 from bot.features.merging.remarks import has_unanswered_remark
 from bot.features.merging.remote_repository import RemoteRepository, fetch_pull, find_remote_repository
@@ -18,8 +18,10 @@ from bot.state.model import State
 from bot.vocabulary import FOREVER, IssueId
 
 
-async def read_ahead_for_listing(pulls: Sequence[IssueId], state: State, reads: ReadRound) -> None:
-    """Fetch what is needed to list ``pulls`` with their warnings. Raises Outage."""
+async def read_ahead_for_listing(
+    pulls: Sequence[IssueId], state: State, reads: ReadRound, *, with_caveats: bool = True
+) -> None:
+    """Fetch what is needed to list ``pulls``. Raises Outage."""
     await reads.read_ahead([partial(fetch_pull, pull, state, reads) for pull in pulls])
     readers: list[Reader] = []
     for pull in pulls:
@@ -29,6 +31,9 @@ async def read_ahead_for_listing(pulls: Sequence[IssueId], state: State, reads: 
                 partial(remote.may_write, to_actor(remote_pull.user)),
                 partial(remote.is_protected, remote_pull.base_name),
                 partial(fetch_dropped_issues, pull, remote_pull.head_commit, state, reads),
+            )
+        if remote and remote_pull and with_caveats:
+            readers += (
                 partial(has_unanswered_remark, remote_pull, remote, state),
                 partial(has_unread_command, pull, remote, state, FOREVER),
             )
@@ -55,7 +60,7 @@ async def read_ahead_for_verdicts(
         guards += (
             partial(_fetch_checks, pinned.pull, remote),
             partial(judge_merge_test, candidate, reads),
-            partial(judge_dropped_work, candidate, reads),
+            partial(fetch_dropped_issues, pinned.pull, pinned.head, candidate.audience.state, reads),
             partial(judge_unread_words, candidate, remote),
         )
     await reads.read_ahead(basics)

@@ -49,10 +49,6 @@ class MergeablePull(Pull):
         return self.base.ref if self.base else ""
 
     @property
-    def meets_branch_rules(self) -> bool:
-        return self.mergeable_state in ("clean", "has_hooks", "unstable")
-
-    @property
     def is_from_own_repository(self) -> bool:
         branches = self.extract_branches()
         return branches is not None and bool(branches.head)

@@ -1,51 +1,15 @@
-"""Decides which pull requests a merge takes, for ``ecos merge``, ``ecos plan`` and the review page. Pure."""
+"""Decides which pull requests a request to merge takes, and in which order. Pure."""
 
 from collections.abc import Collection, Iterable, Mapping
-from enum import StrEnum
 
-from bot.features.merging.dependencies import (
-    list_merge_obstacles,
-    list_visible_dependencies,
-    map_dependents,
-    select_prerequisites,
-)
-from bot.features.merging.dropped_work import list_dropped_issues
-from bot.frozen import dataclass, replace
+from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
+from bot.features.merging.forecast_data import LeftOut, OmissionReason
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import (
-    MergeOrder,
-    compute_merge_order,
-    compute_merge_order_around,
-    is_pull,
-    list_contributing_items,
-)
-from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, get_branch_health
+from bot.orchestrator.say.merge_ordering import MergeOrder, compute_merge_order, is_pull, list_contributing_items
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.work.graph import find_reachable
-
-
-class OmissionReason(StrEnum):
-    """Why a pull request of a plan is left out."""
-
-    OUTSIDER = "outsider"
-    JOINED_LATER = "joined-later"
-    WAITS = "waits"
-    DROPPED_WORK = "dropped-work"
-    BRANCH_RED = "branch-red"
-
-
-@dataclass(frozen=True, slots=True)
-class LeftOut:
-    """A pull request of a plan that a request to merge leaves out, with the reason."""
-
-    pull: IssueId
-    why: OmissionReason
-    waits_for: tuple[IssueId, ...] = ()
-    """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
-    dropped: tuple[IssueId, ...] = ()
-    """The dropped issues whose work it still has."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,15 +20,6 @@ class MergeSelection:
     left_out: tuple[LeftOut, ...]
     obstacles: frozenset[IssueId]
     """The items for which pull requests are left out."""
-
-
-@dataclass(frozen=True, slots=True)
-class MergePreview:
-    """The merge order around an item, in which only what a merge of that item takes is free."""
-
-    order: MergeOrder
-    alone: Mapping[IssueId, str]
-    """For each pull request that needs a request of its own, the reason as the macro ``omission`` takes it."""
 
 
 def select_pulls(
@@ -104,60 +59,6 @@ def sort_for_merging(pulls: Collection[IssueId], audience: Audience) -> list[Iss
     """Sort ``pulls`` into merge order. Those that cannot merge come last."""
     order = compute_merge_order(pulls, audience)
     return [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
-
-
-def preview_merge(item: IssueId, audience: Audience) -> MergePreview:
-    """Return what a merge of the plan ``item`` would take, as far as that is known without asking GitHub.
-
-    For a pull request, return the order in which it and those around it can be merged one by one.
-    """
-    order = compute_merge_order_around(item, audience)
-    if is_pull(item, audience):
-        return _hold_back_for_red_branches(order, audience)
-    state = audience.state
-    own_pulls = find_open_pulls(item, audience)
-    steps = {step.item: step for step in (*order.free, *order.stopped)}
-    branches = BRANCHES.of(state)
-    refused = {pull: LeftOut(pull, OmissionReason.OUTSIDER) for pull in own_pulls if is_by_outsider(pull, state)}
-    for pull in own_pulls:
-        if list_red_prerequisites(pull, audience):
-            refused.setdefault(pull, LeftOut(pull, OmissionReason.BRANCH_RED))
-        if list_dropped_issues(pull, state):
-            refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK)
-    taken = select_pulls(
-        [pull for pull in steps if pull in own_pulls],
-        audience,
-        refused=refused,
-        side_pulls={pull for pull in own_pulls if pull in branches and branches[pull].base},
-    ).taken
-    free = tuple(steps[pull] for pull in taken)
-    stopped = tuple(step for pull, step in steps.items() if pull not in taken)
-    alone = dict.fromkeys(steps.keys() - own_pulls, "elsewhere")
-    alone |= {pull: row.why.value for pull, row in refused.items()}
-    return MergePreview(replace(order, free=free, stopped=stopped), alone)
-
-
-def _hold_back_for_red_branches(order: MergeOrder, audience: Audience) -> MergePreview:
-    """Return ``order`` with those steps stopped that build on a merge after which a default branch is red."""
-    pulls = [step.item for step in order.free]
-    red = [pull for pull in pulls if list_red_prerequisites(pull, audience)]
-    dependents = map_dependents(pulls, audience) if red else {}
-    held = {other for pull in red for other in (pull, *dependents[pull])}
-    free = tuple(step for step in order.free if step.item not in held)
-    stopped = (*(step for step in order.free if step.item in held), *order.stopped)
-    alone = dict.fromkeys(red, OmissionReason.BRANCH_RED.value)
-    return MergePreview(replace(order, free=free, stopped=stopped), alone)
-
-
-def list_red_prerequisites(pull: IssueId, audience: Audience) -> list[IssueId]:
-    """List the visible pull requests that ``pull`` needs, and whose merge has left a default branch red."""
-    state = audience.state
-    red = sorted(
-        merged
-        for merged in LANDINGS.of(state)
-        if get_branch_health(merged, state) is BranchHealth.RED and audience.can_see_item(merged)
-    )
-    return list(select_prerequisites(pull, red, audience)) if red else []
 
 
 def is_by_outsider(pull: IssueId, state: State) -> bool:

@@ -7,9 +7,10 @@ from typing import ClassVar
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
-from bot.features.merging.dropped_work import build_drop_note, list_dropped_issues
+from bot.features.merging.dropped_work import build_drop_note
+from bot.features.merging.forecast_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.selection import LeftOut, OmissionReason, list_pulls_in_cycle, list_red_prerequisites
+from bot.features.merging.selection import list_pulls_in_cycle
 from bot.features.merging.tested_texts import (
     announce_test,
     announce_update,
@@ -112,6 +113,7 @@ class _NoteValues:
     is_by_agent: bool
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
+    is_foreseen: bool
 
 
 def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
@@ -159,22 +161,28 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
     )
 
 
-def explain_note(note: MergeNote, pull: IssueId, audience: Audience, language: Language) -> Markdown:
-    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items."""
+def explain_note(
+    note: MergeNote, pull: IssueId, audience: Audience, language: Language, item: IssueId | None = None
+) -> Markdown:
+    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items.
+
+    ``item`` is what the reader would ask to merge, if the note is not that of a request.
+    """
     say = TEXTS[language]
-    visible = [item for item in note.items if audience.can_see_item(item)]
+    visible = [*filter(audience.can_see_item, note.items)]
     if len(visible) < len(note.items) and (note.names or note.commit):
         return say.hidden_reason()
     values = _NoteValues(
         pull=str(get_issue_ref(audience.state, pull)),
         names=note.names,
         links=Markdown(", ").join(map(audience.render_item_link, visible)) or say.hidden_item(),
-        refs=tuple(str(get_issue_ref(audience.state, item)) for item in visible),
+        refs=tuple(str(get_issue_ref(audience.state, named)) for named in visible),
         commit=note.commit[:7],
         running_checks=note.running_checks,
-        waiver=format_waiver_command(pull, audience),
+        waiver=format_waiver_command(pull, audience, item),
         is_by_agent=is_agent_pull(pull, audience.state),
         failures=describe_failures(note.failures, audience, language),
+        is_foreseen=item is not None,
     )
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
@@ -194,25 +202,23 @@ def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> 
     return f"{title}\n\n{body}\n\n" if body else ""
 
 
-def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
+def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
-    if row.dropped:
-        return str(explain_note(build_drop_note(row.dropped), row.pull, audience, language))
+    if _is_revert_due(row, audience):
+        return TEXTS[language].omission(why="dropping", names="", command="")
+    if row.why is OmissionReason.DROPPED_WORK:
+        return explain_note(build_drop_note(row.dropped), row.pull, audience, language)
     cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
     if cycle and row.why is OmissionReason.WAITS:
-        return str(explain_cycle(cycle, audience, language))
+        return explain_cycle(cycle, audience, language)
     names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))
-    why = _choose_omission_text(row.pull, row.why.value, audience)
-    return str(TEXTS[language].omission(why=why, names=names, command=command))
+    return TEXTS[language].omission(why=row.why.value, names=names, command=command)
 
 
-def _choose_omission_text(pull: IssueId, why: str, audience: Audience) -> str:
-    """Return the key of the text for ``why``. Dropped work whose revert is due needs no further command."""
-    if why != OmissionReason.DROPPED_WORK:
-        return why
-    drops = list_pending_drops(pull, audience.state)
-    due = [issue for issue, drop in drops.items() if drop.stage is DropStage.DUE]
-    return "dropping" if due and due == list_dropped_issues(pull, audience.state) else why
+def _is_revert_due(row: LeftOut, audience: Audience) -> bool:
+    """Return whether a runner is about to take out all dropped work, so that no further command is needed."""
+    drops = list_pending_drops(row.pull, audience.state)
+    return bool(row.dropped) and all(issue in drops and drops[issue].stage is DropStage.DUE for issue in row.dropped)
 
 
 def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Language) -> Markdown:
@@ -221,13 +227,15 @@ def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Langu
     return TEXTS[language].omission(why="cycle", names=names, command="")
 
 
-def explain_merging_alone(pull: IssueId, why: str, audience: Audience, language: Language) -> Markdown:
-    """Say why a pull request of ``MergePreview.alone`` needs a request of its own."""
-    dropped = filter(audience.can_see_item, list_dropped_issues(pull, audience.state))
-    name = next(map(audience.render_short_name, dropped), "ISSUE")
-    red = Markdown(", ").join(map(audience.render_item_link, list_red_prerequisites(pull, audience)))
-    why = _choose_omission_text(pull, why, audience)
-    return TEXTS[language].omission(why=why, names=red, command=f"ecos drop '{name}'")
+def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say where a new request for ``item`` would stop at a pull request, or what it would wait for."""
+    if held.note:
+        return explain_note(held.note, held.pull, audience, language, item)
+    if held.stage is MergeStage.WAITING:
+        return TEXTS[language].conflicts_unknown()
+    head = audience.state.head_commits.get(held.pull, "")
+    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
+    return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
 
 
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:

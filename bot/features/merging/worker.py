@@ -11,11 +11,12 @@ from bot.features.merging.candidate import (
     UpdateBranch,
     Verdict,
 )
-from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD
+from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK
+from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue, MergeWaitChanged
 from bot.features.merging.late_updates import LateUpdateFinder
 from bot.features.merging.reading_ahead import read_ahead_for_verdicts
-from bot.features.merging.verdict import judge_candidate
+from bot.features.merging.stored_facts import collect_stored_facts
 from bot.features.merging.write import is_merge_under_way, list_pending_merges
 from bot.frozen import replace
 from bot.github.read_round import ReadRound
@@ -75,9 +76,10 @@ class MergeWatcher(FeatureWorker):
 def _list_ends_of_grace(state: State, after: Instant) -> list[Instant]:
     """List when the checks of each request will have had their time to appear, if that is later than ``after``."""
     ends = (
-        Instant(max(pinned.ready_at for pinned in request.pulls) + CHECKS_GRACE_PERIOD)
+        Instant(max(pinned.ready_at for pinned in request.pulls) + period)
         for request in MERGE_REQUESTS.of(state).values()
         if request.waiting_pulls
+        for period in (CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK)
     )
     return [end for end in ends if end > after]
 
@@ -140,11 +142,12 @@ async def _judge_waiting_pulls(item: IssueId, request: MergeRequest, context: Wo
     candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
     reads = ReadRound(context.send, context.scheduler.run_concurrently)
     await read_ahead_for_verdicts(_select_next_to_merge(candidates), reads)
+    reader = FactReader(collect_stored_facts(request, audience, context.now), audience, reads)
     # Drafts come first, since their checks may start only when they are ready.
     for candidate in sorted(candidates, key=lambda candidate: bool(candidate.pinned.ready_at)):
         pinned = candidate.pinned
         try:
-            verdict = await judge_candidate(candidate, reads)
+            verdict = await reader.fetch_verdict(pinned.pull)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
             continue

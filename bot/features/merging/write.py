@@ -18,7 +18,9 @@ from bot.features.merging.candidate import (
     Merged,
     ReadyToMerge,
     UpdateBranch,
+    Verdict,
 )
+from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.landing_facts import store_landing
 from bot.features.merging.reading_ahead import read_ahead_for_verdicts
@@ -31,7 +33,7 @@ from bot.features.merging.sending import (
     send_mark_ready,
     send_merge,
 )
-from bot.features.merging.verdict import judge_candidate_again
+from bot.features.merging.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.frozen import replace
 from bot.github.port import Call, Outcome
 from bot.github.read_round import ReadRound
@@ -122,7 +124,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         await read_ahead_for_verdicts([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
     try:
         send_step = await _prepare_step(action, candidate, remote)
-        verdict = await judge_candidate_again(candidate, reads)
+        verdict = await _judge_again(candidate, reads)
     except Outage as outage:
         retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
@@ -143,6 +145,15 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if _has_pause(times_since_last_look, MAX_PAUSE_AFTER_LAST_LOOK):
         return NOTHING_SENT
     return await send_step(task)
+
+
+async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> Verdict:
+    """Repeat the watcher's verdict with new facts. Raises Outage."""
+    pull = candidate.pinned.pull
+    merge = replace(collect_stored_facts(candidate.request, candidate.audience, candidate.now), was_just_judged=True)
+    if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
+        merge.pulls[pull] = collect_pull_facts(candidate)
+    return await FactReader(merge, candidate.audience, reads).fetch_verdict(pull)
 
 
 def _has_pause(times: list[Instant], longer_than: Duration) -> bool:

@@ -91,7 +91,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
         assert "Red after a merge" in shown
         assert "Half merged" in shown
     review = Visitor(desk, "anna").html(locate("review", desk))
-    assert "whose merge turned a default branch red" in review
+    assert "turned the default branch red" in review
     assert commit in review.partition("What Merge will do")[0]
     assert has_harmful_landing(desk.get_item_id(desk.plan), view(desk).work)
 
@@ -233,4 +233,4 @@ def test_plan_of_one_pull_request_says_that_its_library_is_red():
     set_main_status(desk, "failure")
     desk.settle()
     desk.comment_and_settle("anna", SECOND, "/ecos plan")
-    assert "Mend that branch first" in desk.list_reply_texts(SECOND)[-1]
+    assert "Mend that branch." in desk.list_reply_texts(SECOND)[-1]

@@ -4,13 +4,11 @@ import pytest
 
 from bot.errors import Outage
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.merging.candidate import MergeCandidate
-from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, judge_known_requests
+from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, is_overruled
 from bot.features.merging.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
-from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from bot.vocabulary import Permission
@@ -115,9 +113,7 @@ def test_only_the_request_of_a_person_overrules_a_merge(key, by_agent, stops):
     later = Request(key, desk.now, written=desk.now, by_agent=by_agent)
     REPAIRS.put(state, pull, RepairState(requests=(later,)), state.applied_index)
     request = MERGE_REQUESTS.of(state)[pull]
-    audience = Audience(state, lambda _: None, "", None, desk.now)
-    hold = judge_known_requests(MergeCandidate(request, request.pulls[0], audience, desk.now))
-    assert bool(hold) is stops
+    assert is_overruled(pull, request, state) is stops
 
 
 def test_review_after_the_request_stops_the_merge_while_a_check_still_runs():

@@ -37,7 +37,7 @@ def add_pull_of_outsider(desk):
 @pytest.mark.parametrize(
     ("change", "count"),
     [
-        (drop_second_issue, 1),
+        (drop_second_issue, 0),
         pytest.param(depend_on_pull_outside_the_plan, 2, marks=pytest.mark.long),
         pytest.param(retarget_second_pull, 2, marks=pytest.mark.long),
         (add_pull_of_outsider, 3),
@@ -49,7 +49,7 @@ def test_review_page_and_merge_take_the_same_pull_requests(change, count):
     desk.settle()
     rows = Visitor(desk, "anna").json(locate("review", desk))["pull_requests"]
     free = ["{repository}#{number}".format(**row["item"]) for row in rows if not row["stopped"]]
-    assert free == [shown.item for shown in desk.list_shown()]
+    assert free == [row.item for row in desk.ask(ListMerge(desk.plan)).pulls if not row.will_stop]
     assert free == [f"gerivdb/{pull}" for pull in PULLS[:count]]
 
 

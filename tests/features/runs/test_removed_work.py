@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.candidate import MergeCandidate
-from bot.features.merging.removed_work import judge_removed_work
+from bot.features.merging.stored_facts import collect_pull_facts
 from bot.features.runs import arguments as runs
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
@@ -17,7 +17,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.merges import MergeCause, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MergeRequest, PinnedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.vocabulary import Language
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
@@ -270,8 +270,7 @@ def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
     pinned = PinnedPull(morning.get_item_id(PULL), morning.revert(), "main")
     request = MergeRequest(DASHBOARD_OPERATOR, morning.now, (pinned,))
-    hold = judge_removed_work(MergeCandidate(request, pinned, view(morning), morning.now))
-    assert hold.note.cause is MergeCause.BRANCH_UNREAD
+    assert collect_pull_facts(MergeCandidate(request, pinned, view(morning), morning.now)).is_head_unread
 
 
 def test_merge_by_hand_right_after_a_revert_closes_only_the_issue_with_work():

@@ -4,8 +4,10 @@ The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
 import asyncio
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -14,7 +16,6 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     CheckSummary,
     JudgeChecks,
-    JudgedChecks,
     ListMerge,
     MergeList,
     MergeListRow,
@@ -26,7 +27,9 @@ from bot.features.merging.caveats import list_unfinished_pulls
 from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
-from bot.features.merging.listing import MergeListing, fetch_merge_listing, may_merge
+from bot.features.merging.forecast import fetch_forecast
+from bot.features.merging.forecast_data import JudgedChecks, MergeForecast
+from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.progress.steps import list_merge_steps
@@ -35,7 +38,14 @@ from bot.features.merging.reading_ahead import read_ahead_for_listing
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.tested_texts import announce_test, announce_update
-from bot.features.merging.texts import PLAN_COMMAND, TEXTS, describe_stage, explain_caveat, explain_omission
+from bot.features.merging.texts import (
+    PLAN_COMMAND,
+    TEXTS,
+    describe_stage,
+    explain_caveat,
+    explain_hold,
+    explain_omission,
+)
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
@@ -53,10 +63,10 @@ from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, IssueRef, Language
 
-MAX_PULLS_JUDGED_AT_ONCE = 4
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
 NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
+JudgedListing = tuple[MergeListing, MergeForecast]
 
 
 class ListOutdated(UserMistake):
@@ -73,18 +83,20 @@ class ListOutdated(UserMistake):
 async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> MergeList:
     item = caller.resolve_item(arguments.item)
     audience = make_audience(caller)
-    listing = MergeListing({}, ())
-    if not arguments.only_request:
-        listing = await fetch_listing_at_once(item, audience, caller.ports.github.send)
-    command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
+    listing = MergeListing({}, ())
+    forecast = None
+    if not arguments.only_request:
+        all_waived = find_open_pulls(item, audience) if arguments.despite_checks else waived
+        listing, forecast = await fetch_judged_listing(item, audience, caller.ports.github.send, all_waived)
     _refuse_stray_waivers(waived, listing, audience)
     return describe_merge(
         item,
         listing,
         audience,
         Language.ENGLISH,
-        command=command,
+        forecast=forecast,
+        command=f'ecos plan "{get_issue_ref(audience.state, item)}"',
         releases=arguments.releases,
         waived=waived,
         offers=arguments.offers,
@@ -92,19 +104,23 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
 
 
 async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
-    """Judge the checks of pull requests for ``ecos plan``. Raises UserMistake."""
+    """Judge the checks of pull requests, and the merge of a plan, for ``ecos plan``. Raises UserMistake."""
     audience = make_audience(caller)
-    slots = asyncio.Semaphore(MAX_PULLS_JUDGED_AT_ONCE)
-
-    async def try_fetch_summary(pull: IssueId) -> CheckSummary | None:
-        try:
-            async with slots:
-                return await fetch_check_summary(pull, audience, caller.ports.github.send)
-        except Outage:
-            return None
-
+    reads = _start_round(caller.ports.github.send)
     pulls = [*map(caller.resolve_item, arguments.pulls)]
-    return JudgedChecks(tuple(await asyncio.gather(*map(try_fetch_summary, pulls))))
+    summaries: dict[IssueId, CheckSummary | None] = {}
+
+    async def fetch_summary(pull: IssueId) -> None:
+        summaries[pull] = await fetch_check_summary(pull, audience, reads)
+
+    await reads.read_ahead([partial(fetch_summary, pull) for pull in pulls])
+    forecast = None
+    if arguments.item:
+        item = caller.resolve_item(arguments.item)
+        with suppress(Outage):
+            listing = await fetch_merge_listing(item, audience, reads)
+            forecast = await fetch_forecast(item, listing, audience, reads, with_history=True)
+    return JudgedChecks(tuple(map(summaries.get, pulls)), forecast)
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
@@ -127,6 +143,7 @@ def describe_merge(
     audience: Audience,
     language: Language,
     *,
+    forecast: MergeForecast | None = None,
     command: str = PLAN_COMMAND,
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
@@ -151,9 +168,15 @@ def describe_merge(
         for caveat in listing.caveats
         if audience.can_see_item(caveat.item)
     ]
+    holds = {
+        held.pull: explain_hold(held, item, audience, language)
+        for held in (forecast.held if forecast else ())
+        if held.is_notable
+    }
     to_merge = [
         replace(
-            _make_row(pinned, audience),
+            _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
+            will_stop=forecast is not None and forecast.will_stop(pinned.pull),
             pins=str(announce_pins(pinned.pins, audience, language)),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
@@ -211,7 +234,9 @@ async def request_merge(
         raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
-    listing = await fetch_listing_at_once(item, audience, send)
+    reads = _start_round(send)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_caveats=False)
+    listing = await fetch_merge_listing(item, audience, reads)
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     current = {
         ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
@@ -267,11 +292,18 @@ def _refuse_stray_waivers(waived: Sequence[IssueId], listing: MergeListing, audi
         )
 
 
-async def fetch_listing_at_once(item: IssueId, audience: Audience, send: Send) -> MergeListing:
-    """Fetch what a merge of ``item`` would take, with the calls to GitHub side by side."""
-    reads = ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
+async def fetch_judged_listing(
+    item: IssueId, audience: Audience, send: Send, waived: Collection[IssueId] | None = None
+) -> JudgedListing:
+    """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
+    reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
-    return await fetch_merge_listing(item, audience, reads)
+    listing = await add_caveats(await fetch_merge_listing(item, audience, reads), audience.state, reads)
+    return listing, await fetch_forecast(item, listing, audience, reads, waived=waived)
+
+
+def _start_round(send: Send) -> ReadRound:
+    return ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
 
 
 def make_audience(caller: Caller) -> Audience:

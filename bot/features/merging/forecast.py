@@ -1,0 +1,123 @@
+"""Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
+
+from collections.abc import Collection, Sequence
+from functools import partial
+
+from bot.features.merging.candidate import WAIT
+from bot.features.merging.dependencies import map_dependents
+from bot.features.merging.dropped_work import list_dropped_issues
+from bot.features.merging.fact_reader import FactReader
+from bot.features.merging.forecast_data import HeldPull, LeftOut, MergeForecast, OmissionReason
+from bot.features.merging.judge import judge_merge
+from bot.features.merging.listing import MergeListing
+from bot.features.merging.pull_facts import MergeFacts, Reading
+from bot.features.merging.selection import (
+    find_open_pulls,
+    is_by_outsider,
+    select_pulls,
+    sort_for_merging,
+)
+from bot.features.merging.stored_facts import collect_stored_facts
+from bot.frozen import replace
+from bot.github.read_round import ReadRound
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import compute_merge_order_around, is_pull
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.vocabulary import Index, IssueId
+
+
+def forecast_from_state(item: IssueId, audience: Audience) -> MergeForecast:
+    """Forecast a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
+    state = audience.state
+    pulls = sort_for_merging(find_open_pulls(item, audience), audience)
+    outsiders = [pull for pull in pulls if pull != item and is_by_outsider(pull, state)]
+    refused = {pull: LeftOut(pull, OmissionReason.OUTSIDER) for pull in outsiders}
+    for pull in pulls:
+        if dropped := list_dropped_issues(pull, state):
+            refused.setdefault(pull, LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped)))
+    branches = BRANCHES.of(state)
+    side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
+    selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
+    dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
+    pinned_pulls = [_pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
+    merge = _imagine_request(item, pinned_pulls, audience, waived=None)
+    return MergeForecast(selection.taken, selection.left_out, _list_held_pulls(merge))
+
+
+async def fetch_forecast(
+    item: IssueId,
+    listing: MergeListing,
+    audience: Audience,
+    reads: ReadRound,
+    *,
+    waived: Collection[IssueId] | None = None,
+    with_history: bool = False,
+) -> MergeForecast:
+    """Forecast the merge of ``listing`` from what GitHub shows now. Raises Outage.
+
+    ``waived`` are to be merged despite their checks; by default, those that wait for such a merge already.
+    Only ``with_history``, which takes many more requests, it names a usual check that has not come.
+    """
+    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waived=waived)
+    reader = FactReader(merge, audience, reads, with_history=with_history)
+
+    conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
+
+    async def read_facts(pull: IssueId) -> None:
+        for reading in (Reading.PULL, Reading.DROPPED_WORK, Reading.LANDINGS):
+            await reader.read(pull, reading)
+        facts = merge.pulls[pull]
+        if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
+            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
+        if with_history or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+            await reader.read(pull, Reading.CHECKS)
+
+    own_pulls = [pull for pull in (*listing.pulls, *(row.pull for row in listing.left_out)) if pull in merge.pulls]
+    await reads.read_ahead([partial(read_facts, pull) for pull in own_pulls])
+    for pull in own_pulls:  # A read ahead hides an outage.
+        await read_facts(pull)
+    unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    return MergeForecast(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
+
+
+def _imagine_request(
+    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, *, waived: Collection[IssueId] | None
+) -> MergeFacts:
+    """Return the stored facts of a new request. Those around a pull request are taken to merge one by one."""
+    state = audience.state
+    pulls = {pinned.pull: pinned for pinned in pinned_pulls}
+    if is_pull(item, audience):
+        around = compute_merge_order_around(item, audience).free
+        pulls = {step.item: _pin_stored_pull(step.item, audience) for step in around} | pulls
+    if waived is None:
+        waived = {
+            pinned.pull
+            for request in MERGE_REQUESTS.of(state).values()
+            for pinned in request.waiting_pulls
+            if request.despite_checks or pinned.despite_checks
+        }
+    now = max(audience.now or state.recorded_at, state.recorded_at)
+    request = MergeRequest(
+        DASHBOARD_OPERATOR,
+        now,
+        tuple(replace(pinned, despite_checks=pull in waived) for pull, pinned in pulls.items()),
+        despite_checks=pulls.keys() <= {*waived},
+        entry=Index(state.applied_index + 1),
+    )
+    merge = replace(collect_stored_facts(request, audience, now), is_on=True)
+    if is_pull(item, audience):
+        return replace(merge, pulls={pull: replace(merge.pulls[pull], dependents=frozenset()) for pull in pulls})
+    return merge
+
+
+def _pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+    head = audience.state.head_commits.get(pull, "")
+    return PinnedPull(pull, head, "", ready_at=ALREADY_READY, dependents=tuple(sorted(dependents)))
+
+
+def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:
+    """List the judge's holds, and a plain wait for those in which GitHub has yet to look for conflicts."""
+    holds = {pull: hold or (WAIT if pull in unsure else None) for pull, hold in judge_merge(merge).items()}
+    return tuple(HeldPull(pull, hold.stage, hold.note) for pull, hold in holds.items() if hold)
