@@ -5,18 +5,19 @@ VENV := .venv
 BIN := $(VENV)/bin
 CREW := .venv-crew
 PYTHON ?=
-# Many tests wait for processes and sockets, so three test processes suit two cores.
+# Many slow and long tests wait for processes and sockets, so three test processes suit two cores. Quick ones rarely wait.
 JOBS ?= 3
+pytest: JOBS = 2
 CHECKED := bot
 # Each process begins with its own part of the files, in order, so that what a folder's tests share is made once.
-PYTEST := $(BIN)/pytest -q -n $(JOBS) --dist worksteal
+PYTEST = $(BIN)/pytest -q -n $(JOBS) --dist worksteal
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # Tests start many processes; each would compile anew what Python may not keep.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest clean
+.PHONY: help setup demo test test-slow types pytest clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -28,23 +29,26 @@ setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-
 demo: chosen-python $(VENV)/.demo ## try ecos on a simulated GitHub; it installs only what ecos needs to run
 	@$(BIN)/ecos demo
 
-test: setup ## everything that must hold: lint, format, types, layers, tests
+test: chosen-python $(VENV)/.installed ## lint, format, layers, types and the quick tests
 	@echo '· ruff check: every rule, each exception with its reason (ruff.toml)'
 	@$(BIN)/ruff check --quiet .
 	@echo '· ruff format: one layout'
 	@$(BIN)/ruff format --quiet --check . || { echo 'run: $(BIN)/ruff format .' >&2; exit 1; }
 	@echo '· lint-imports: packages import only those below them (.importlinter)'
 	@$(BIN)/lint-imports --no-logo
-	@$(TRY_SERVERS)
-	@echo '· mypy --strict: $(CHECKED); at the same time pytest: $(JOBS) processes'
+	@echo '· mypy --strict: $(CHECKED); at the same time the quick tests'
 	@$(MAKE) --no-print-directory --jobs 2 types pytest
 
 # At a low priority, it uses the time in which tests wait for processes and sockets.
-types: setup ## only check the types
+types: chosen-python $(VENV)/.installed ## only check the types
 	@nice -n 15 $(BIN)/mypy --strict $(CHECKED)
 
-pytest: setup ## only run the tests
-	@MAKEFLAGS= $(PYTEST)
+pytest: chosen-python $(VENV)/.installed ## only run the quick tests
+	@MAKEFLAGS= $(PYTEST) --tier quick
+
+test-slow: setup ## the slow tests, which must also pass before a change lands
+	@$(TRY_SERVERS)
+	@MAKEFLAGS= $(PYTEST) --tier slow
 
 clean: ## remove .venv, .venv-crew and every cache
 	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) $(WINDOWS) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis

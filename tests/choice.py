@@ -1,4 +1,4 @@
-"""Selects the cases of a parametrized test that `make test` runs: named ones, or enough to use every value."""
+"""Selects the cases of a parametrized test that run outside the long run: named ones, or enough to use every value."""
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Sequence
@@ -35,7 +35,7 @@ def select_covering_indexes(combinations: Sequence[Collection[Hashable]], times:
 
 
 def list_redundant_cases(items: Iterable[pytest.Item]) -> list[pytest.Item]:
-    """Return the cases that `make test` leaves out of the parametrized tests that are marked ``each_choice(times)``."""
+    """Return the cases that only the long run has, of the parametrized tests that are marked ``each_choice(times)``."""
     redundant: list[pytest.Item] = []
     for _, tests in groupby(items, lambda item: item.nodeid.partition("[")[0]):
         cases = list(tests)

@@ -38,6 +38,7 @@ from tests.lab.sandbox.client import private_key
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
+from tests.tiers import Tier, find_tier_of_file, find_tier_of_test
 from tests.time_zone import set_time_zone
 
 set_time_zone("UTC0")
@@ -71,6 +72,10 @@ vars(demo).update(new_key=private_key)
 
 shorten_pauses_of_uvicorn()
 register_features()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--tier", choices=[tier.value for tier in Tier], help="run only the quick or only the slow tests")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -115,7 +120,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
             f"NOT held to GitHub's own API description: {CONFORMANCE} is unset (make conformance-data)", yellow=True
         )
     for name, servers in (("Redis", redis_servers), ("etcd", etcd_servers)):
-        if servers.program() is None:
+        if servers.program() is None and terminalreporter.config.option.tier != Tier.QUICK:
             terminalreporter.write_line(f"NOT tested with {name}: {servers.MISSING}", yellow=True)
 
     for outcome in ("passed", "failed"):
@@ -136,13 +141,25 @@ def pytest_collection() -> Generator[None, object, object]:
     return collected
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Skip the import of a file that has no test of the chosen tier."""
+    if not config.option.tier or not collection_path.match("test_*.py"):
+        return None
+    if find_tier_of_file(collection_path) in {config.option.tier, None}:
+        return None  # False would overrule --ignore.
+    return True
+
+
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect long tests and redundant parameter combinations, unless this is the long test run."""
-    if LONG:
-        return
-    long = {*list_redundant_cases(items), *(item for item in items if item.get_closest_marker("long"))}
-    config.hook.pytest_deselected(items=[item for item in items if item in long])
-    items[:] = [item for item in items if item not in long]
+    """Deselect the tests of another tier, and outside the long run also long tests and redundant combinations."""
+    left_out: set[pytest.Item] = set()
+    if not LONG:
+        left_out.update(list_redundant_cases(items))
+        left_out.update(item for item in items if item.get_closest_marker("long"))
+    if config.option.tier:
+        left_out.update(item for item in items if find_tier_of_test(item) != config.option.tier)
+    config.hook.pytest_deselected(items=[item for item in items if item in left_out])
+    items[:] = [item for item in items if item not in left_out]
 
 
 @pytest.fixture(scope="session")

@@ -1,4 +1,4 @@
-"""The subset of parameter combinations that `make test` runs still covers every parameter value."""
+"""The subset of parameter combinations outside the long run still covers every parameter value."""
 
 from itertools import product
 

@@ -276,14 +276,14 @@ def test_no_text_advises_to_install_an_extra_of_ecos_by_name() -> None:
     assert found == []
 
 
-def test_ci_workflow_and_ci_script_both_run_make_test() -> None:
+def test_ci_workflow_and_ci_script_both_run_the_quick_and_the_slow_tests() -> None:
     workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text("utf-8"))
     steps = workflow["jobs"]["test"]["steps"]
 
-    assert "make test" in [step.get("run") for step in steps]
+    assert "make test test-slow" in [step.get("run") for step in steps]
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
-    assert (ROOT / ".ci/run").read_text("utf-8").endswith("\nexec make test\n")
+    assert (ROOT / ".ci/run").read_text("utf-8").endswith("\nmake test\nexec make test-slow\n")
     assert os.access(ROOT / ".ci/run", os.X_OK)
 
 

@@ -1,4 +1,4 @@
-# The same as `make test` on a laptop, once for each Python that ecos promises to run on.
+# The same as `.ci/run`, once for each Python that ecos promises to run on.
 name: ci
 
 on:
@@ -31,7 +31,7 @@ jobs:
       - run: make setup PYTHON=python
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
-      - run: make test
+      - run: make test test-slow
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance
           REDIS_SERVER: redis-server
