@@ -22,7 +22,7 @@ from bot.state.snapshot import compute_state_hash
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_running_bot_saves_snapshot_when_log_has_grown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

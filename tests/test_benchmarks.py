@@ -25,6 +25,8 @@ from benchmarks.servers.github import READER_TOKEN, GitHub, serving
 from tests.cluster import etcd_servers
 from tests.messaging import redis_servers
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[1]
 ROWS = {
     "whole-path": {"plain", "planner and reviewer", "pin"},

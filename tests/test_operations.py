@@ -15,6 +15,7 @@ from bot.operations import OPERATIONS
 HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.feature_list", "bot.state.model")
 
 
+@pytest.mark.slow
 def test_importing_operations_table_loads_no_handler_module() -> None:
     code = "import sys, bot.operations; print(*sys.modules)"
 

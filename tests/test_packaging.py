@@ -12,6 +12,7 @@ from tests.packaging_harness import ROOT
 from tests.packaging_harness import wheel as wheel
 
 
+@pytest.mark.slow
 def test_the_wheel_has_every_file_of_the_package(wheel: Path) -> None:
     ours = {
         file.relative_to(ROOT).as_posix()

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import grimp
+import pytest
 import yaml
 
 from bot.cli.index import COMMANDS_BY_NAME
@@ -137,6 +138,7 @@ def test_dynamic_imports_respect_layers_and_create_no_cycle() -> None:
             graph.add_import(importer=importer, imported=target)
 
 
+@pytest.mark.slow
 def test_source_code_never_uses_builtin_hash() -> None:
     """``hash()`` differs from process to process, so two replicas would differ; digests come from hashlib."""
     calls = [
@@ -149,6 +151,7 @@ def test_source_code_never_uses_builtin_hash() -> None:
     assert calls == []
 
 
+@pytest.mark.slow
 def test_os_specific_apis_are_confined_to_the_system_package() -> None:
     """Most of these are missing on Windows; the others mean something else there."""
     uses = [
@@ -208,6 +211,7 @@ def test_repository_has_no_symlinks_or_file_names_invalid_on_windows() -> None:
     assert (ROOT / "app.yml").read_bytes() == (ROOT / "bot/cli/new_app/app.yml").read_bytes()
 
 
+@pytest.mark.slow
 def test_no_file_contains_developer_machine_path_or_package_registry_url() -> None:
     found = [
         f"{get_project_relative_path(file)}:{text[: hit.start()].count(chr(10)) + 1}: {what}"
@@ -251,6 +255,7 @@ def test_requirements_lock_files_are_consistent_and_cover_dependencies() -> None
     assert locks["base"] <= locks["crew"]
 
 
+@pytest.mark.slow
 def test_examples_outside_the_lab_name_no_real_account() -> None:
     """The lab has the demo. ``wazaa`` in lower case is a command."""
     real_name = re.compile(r"(?i:gerivdb|\bfluence\b|\bkiva\b|wazaa#)|WAZAA|ECOYSTEM")

@@ -145,6 +145,7 @@ def test_memory_limit_per_address_does_not_apply_to_the_proxy() -> None:
         assert b" 202 " in read_until_closed(held, body[220_000:])
 
 
+@pytest.mark.slow
 def test_signed_webhook_of_maximum_size_is_accepted() -> None:
     with serve_app(EndpointHarness().build_router()) as url:
         assert b" 202 " in read_until_closed(connect_and_send(url, b"".join(build_raw_webhook(MAX_BODY_BYTES))))
@@ -157,6 +158,7 @@ def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) 
         assert b" 401 " in read_until_closed(connect_and_send(url, head.encode() + b"content-length: 9\r\n\r\n"))
 
 
+@pytest.mark.slow
 def test_client_rejected_early_can_finish_sending_and_read_the_401() -> None:
     head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % MAX_BODY_BYTES
     with serve_app(EndpointHarness(rest_timeout=DAY).build_router()) as url:

@@ -30,6 +30,7 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
         return await LocalRpcClient(address).call(seven, Nothing())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])
 async def test_only_read_only_request_is_retried_after_broken_response(broken: bytes) -> None:
     assert await call([broken, CHUNKED], repeatable=True) == 7

@@ -82,6 +82,7 @@ def request(**changes: Any) -> bytes:
     return json.dumps({"jsonrpc": "2.0", "id": 7, "method": "echo", "params": ["a"]} | changes).encode()
 
 
+@pytest.mark.slow
 def test_each_rpc_attempt_sends_the_remaining_deadline(echo: Echo) -> None:
     echo.outages = 2
     assert call(echo.url, "é\ud800") == "é\ud800"
@@ -89,6 +90,7 @@ def test_each_rpc_attempt_sends_the_remaining_deadline(echo: Echo) -> None:
     assert MAX_DEADLINE_MS >= first >= second >= third != first
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("repeatable", "tries"), [(True, 3), (False, 1)])
 def test_only_read_only_rpc_calls_are_retried_after_outage(echo: Echo, repeatable: bool, tries: int) -> None:
     echo.outages = 9

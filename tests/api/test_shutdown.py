@@ -3,9 +3,12 @@
 import asyncio
 
 import httpx
+import pytest
 
 from bot.messaging import jsonrpc
 from tests.api.mcp_stage import serve_mcp_endpoint
+
+pytestmark = pytest.mark.slow
 
 
 def test_rpc_call_that_a_shutdown_cuts_off_gets_the_error_for_an_outage():

@@ -14,6 +14,8 @@ from tests.api.harness import CHUNKED, MANY, THE_REST, UNFINISHED, WEBHOOK, conn
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
 
+pytestmark = pytest.mark.slow
+
 SHORT_TIMEOUTS = ConnectionLimits(MANY, timeout=0.05)
 
 

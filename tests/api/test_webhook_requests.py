@@ -61,6 +61,7 @@ def test_pipelined_requests_are_answered_in_order() -> None:
         assert statuses(read_until_closed(connect_and_send(url), sent)) == [202, 401, 200]
 
 
+@pytest.mark.slow
 def test_webhook_still_uncommitted_at_shutdown_gets_500() -> None:
     house, waiting = EndpointHarness(), threading.Event()
 

@@ -38,6 +38,7 @@ def test_issue_number_is_not_expanded_when_git_remote_is_on_another_host(check_o
     assert complete_item("12", {"ECOS_GITHUB_API_URL": "https://git.example/api"}) == "acme/api#12"
 
 
+@pytest.mark.slow
 def test_status_why_and_plan_accept_bare_issue_number_in_a_checkout(check_out, ecos):
     check_out("https://github.com/gerivdb/WAZAA")
 
@@ -46,6 +47,7 @@ def test_status_why_and_plan_accept_bare_issue_number_in_a_checkout(check_out, e
         assert (named.code, ecos(command, "29")) == (0, named)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed", "most", "meant"),
     [

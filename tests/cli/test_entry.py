@@ -10,6 +10,8 @@ import pytest
 
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
+pytestmark = pytest.mark.slow
+
 HEAVY = {"apprise", "wakepy", "httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
 
 

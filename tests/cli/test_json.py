@@ -44,12 +44,14 @@ def without_json(context: click.Context) -> Iterator[str]:
         yield context.command_path.removeprefix("ecos ")
 
 
+@pytest.mark.slow
 def test_every_command_has_json_option_unless_listed_as_exception() -> None:
     lacking = {*without_json(click.Context(main.ecos, info_name="ecos", **main.ecos.context_settings))}
 
     assert lacking == WITHOUT_JSON.keys()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "code", "fields"),
     [

@@ -102,6 +102,7 @@ def test_comment_only_command_on_cli_tells_user_to_write_it_in_the_issue(ecos: E
     assert f"write /ecos {words[0]} in the issue or pull request that it is about" in told.err
 
 
+@pytest.mark.slow
 def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
     rows = [row for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places]
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
@@ -181,6 +182,7 @@ def test_running_bot_package_as_main_executes_the_cli(
     assert capfd.readouterr().out.startswith(f"ecos {__version__}, fold ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("damage", ["open", "no setting"])
 def test_damaged_settings_file_fails_only_commands_that_need_settings(ecos: Ecos, folder: Path, damage: str) -> None:
     file = folder / "ecos.env"

@@ -25,6 +25,7 @@ class Keyboard(io.StringIO):
         return True
 
 
+@pytest.mark.slow
 @pytest.mark.anyio
 async def test_first_merge_command_offers_to_enable_merging_and_merges_after_consent(tmp_path, monkeypatch, capfd):
     store, file = build_seeded_store(STORY), tmp_path / "ecosystem.yml"

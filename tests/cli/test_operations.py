@@ -12,7 +12,7 @@ from bot.errors import Outage
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
     ("link FLUENCE#20 depends-on FLUENCE#21", 0, {"ok": True}),
     ("link FLUENCE#20 depends-on FLUENCE#99", 1, {"ok": False, "reason": "no-such-item"}),

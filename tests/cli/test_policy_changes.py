@@ -8,7 +8,7 @@ from structlog.testing import capture_logs
 from bot.system import file_changes
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 GOOD = "owners: [gerivdb]\n"
 
 

@@ -22,7 +22,7 @@ from tests.cli.played import SMALL
 from tests.end_to_end.process import ecos, wait_until
 from tests.replica.harness import ReplicaHarness
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 FOR_EVER = 10**6
 MASTERLESS = "owners: [octo]\n"

@@ -1,5 +1,7 @@
 """``ecos up`` tells the user once of each thing that needs them."""
 
+import pytest
+
 from bot.cli.up.needs import NeedsTracker
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
@@ -7,6 +9,8 @@ from tests.features.awareness.needs_harness import view
 from tests.features.merging.desk import FIRST, MergeHarness
 from tests.features.merging.merging_harness import start_waiting
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+
+pytestmark = pytest.mark.slow
 
 PULL = f"WAZAA#{NUMBER}"
 

@@ -52,6 +52,8 @@ from tests.cluster.etcd_group import (
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
 
+pytestmark = pytest.mark.slow
+
 Story = Callable[[EtcdGroup], Awaitable[None]]
 EVERYTHING = b"POST"
 

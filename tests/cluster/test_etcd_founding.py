@@ -2,11 +2,15 @@
 
 from contextlib import closing
 
+import pytest
+
 from bot.cluster.etcd.founding import _split_log_into_batches
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.vocabulary import Index
 from tests.log.harness import make_slots
+
+pytestmark = pytest.mark.slow
 
 
 def test_upload_has_every_committed_entry_although_the_ledger_returns_short_pages(tmp_path):

@@ -35,6 +35,8 @@ from tests.cluster.etcd_group import (
 )
 from tests.cluster.etcd_servers import EtcdCluster
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def _patient(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,6 +17,8 @@ from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import MILLI, Wire, drawn
 from tests.cluster.meshes import open_meshes, until
 
+pytestmark = pytest.mark.slow
+
 
 class Trio:
     """Three simulated gossip members that all know the topic ``t``. A gossip round has just passed."""

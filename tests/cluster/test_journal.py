@@ -1,5 +1,7 @@
 """Tests that the Raft journal's cache matches the history on disk."""
 
+import pytest
+
 from bot.cluster.frame import encode_proposal
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
@@ -10,6 +12,8 @@ from bot.log.history import ENTRIES_PER_PAGE, LogSlot
 from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
 from bot.vocabulary import Index, Term
+
+pytestmark = pytest.mark.slow
 
 ME = NodeId(1)
 FOUNDERS = Configuration(JointMajority(MajorityQuorum(frozenset({ME}))))

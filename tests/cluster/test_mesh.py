@@ -17,6 +17,8 @@ from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
 from bot.vocabulary import ReplicaId
 from tests.cluster.meshes import Meshes, open_meshes, until
 
+pytestmark = pytest.mark.slow
+
 Play = Callable[[Callable[[Meshes], Awaitable[None]]], None]
 RAW = ReplicaId("replica-9")
 

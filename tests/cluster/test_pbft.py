@@ -21,7 +21,7 @@ from bot.vocabulary import RepoId
 from tests.cluster.meshes import until
 from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS, open_pbft_group
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 TICKS = 20
 
 

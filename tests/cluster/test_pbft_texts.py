@@ -13,7 +13,7 @@ from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import RepoId
 from tests.cluster.pbft_group import open_pbft_group
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 TEXT = make_salted_text("true", b"s" * 16)
 
 

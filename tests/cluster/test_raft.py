@@ -25,6 +25,8 @@ from bot.vocabulary import Index, ReplicaId, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import NEVER, RaftTestGroup
 
+pytestmark = pytest.mark.slow
+
 ONE, TWO, THREE = map(NodeId, (1, 2, 3))
 SOME = [Proposal("received", "k", b"")]
 LONG = 10**6

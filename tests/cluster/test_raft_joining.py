@@ -21,6 +21,8 @@ from bot.vocabulary import Index, Instant, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import DEDUPLICATED_KINDS, RaftTestGroup
 
+pytestmark = pytest.mark.slow
+
 WORDS = make_salted_text("words", bytes(16))
 SOME = [Proposal("received", "k", b"")]
 

@@ -63,6 +63,7 @@ def test_error_does_not_leak_a_secret_put_in_the_wrong_variable(name: str, secre
     assert not is_leaked(MISPLACED[secret], str(refused.value))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["ECOS_PRIVATE_KEY_PATH", "ECOS_LLM_KEY_FILE"])
 @pytest.mark.parametrize("secret", [*MISPLACED.values(), SHORT, f"/{SHORT}"])
 def test_key_given_instead_of_its_file_path_is_reported_without_leaking_the_key(

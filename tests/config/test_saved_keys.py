@@ -64,6 +64,7 @@ WRONG: dict[str, tuple[Callable[[], str], str]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
 def test_app_private_key_file_is_read_the_same_across_encodings_and_line_endings(
     tmp_path: Path, save: TextEncoder
@@ -106,6 +107,7 @@ def test_llm_key_file_is_read_the_same_across_encodings_and_quoting(
     assert read.crews.model.key == "sk-s3cret"
 
 
+@pytest.mark.slow
 def test_private_key_variable_accepts_a_quoted_single_line_pem() -> None:
     for text in (private_key().replace("\n", " "), private_key().replace("\n", "\\n")):
         given = normalize_environment({"ECOS_PRIVATE_KEY": f'"{text}"'})

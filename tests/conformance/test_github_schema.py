@@ -6,6 +6,8 @@ import pytest
 
 from tests.conformance.github_schema import GitHubSchema, GitHubSchemaViolation, convert_to_json_schema
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def github(conformance_data: object) -> GitHubSchema:

@@ -10,6 +10,8 @@ from bot.github.port import Call
 from bot.lab.sandbox.routes import ROUTES, Route
 from tests.conformance.github_schema import GitHubSchema
 
+pytestmark = pytest.mark.slow
+
 WRITES = [route for route in ROUTES if route.method != "GET" and route.path != "/graphql"]
 
 

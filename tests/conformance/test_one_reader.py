@@ -19,6 +19,8 @@ from bot.vocabulary import DeliveryId, TextId, Visibility
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import ISSUE, REPOSITORY
 
+pytestmark = pytest.mark.slow
+
 Json = dict[str, Any]
 SAMPLE_INTERVAL = 10
 """Every tenth real item and comment is compared, and so are all that were written by deleted accounts."""

@@ -26,6 +26,8 @@ from tests.webhooks.deliveries import build_signed_headers
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serve_app
 
+pytestmark = pytest.mark.slow
+
 Recording = tuple[str, dict[str, Any]]
 
 

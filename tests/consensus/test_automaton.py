@@ -13,6 +13,8 @@ from bot.consensus.raft.roles import ROLE_TRANSITIONS, RaftRole, RoleChangeReaso
 from bot.errors import BrokenInvariant
 from tests.consensus.roles_diagram import render_roles_diagram
 
+pytestmark = pytest.mark.slow
+
 PAGE = Path(__file__).parents[2] / "docs/dev/consensus.md"
 BLOCK = re.compile(r"^<!-- Written by [^\n]*\n```mermaid\n.*?^```\n", re.MULTILINE | re.DOTALL)
 

@@ -5,10 +5,14 @@ Otherwise the leader would propose that entry again forever.
 
 from dataclasses import replace
 
+import pytest
+
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.options import Options
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
+
+pytestmark = pytest.mark.slow
 
 
 def test_leader_over_the_uncommitted_size_limit_still_leaves_joint_configuration() -> None:

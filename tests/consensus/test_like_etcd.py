@@ -9,6 +9,8 @@ from bot.consensus.raft.roles import RaftRole
 from bot.vocabulary import Index, Term
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
+pytestmark = pytest.mark.slow
+
 ONE, THREE = NodeId(1), NodeId(3)
 
 

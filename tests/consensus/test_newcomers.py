@@ -1,8 +1,12 @@
 """Tests a member that joins after the beginning of the log has been compacted."""
 
+import pytest
+
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.vocabulary import Index
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
+
+pytestmark = pytest.mark.slow
 
 LEADER, NEWCOMER = 1, 4
 BEYOND = 200

@@ -28,6 +28,8 @@ from bot.vocabulary import Index, Term
 from tests.consensus.cluster import INITIAL_POSITION, Cluster, make_configuration, make_proposal, make_storage
 from tests.consensus.memory_storage import MemoryStorage
 
+pytestmark = pytest.mark.slow
+
 THREE = make_configuration((1, 2, 3))
 ONE, TWO, THIRD = NodeId(1), NodeId(2), NodeId(3)
 LONG = 2 * Options().election_ticks

@@ -9,6 +9,8 @@ from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 from bot.consensus.pbft.messages import GENESIS, Certificate, Phase, Proof, Requests, Vote
 from tests.cluster.pbft_group import make_ed25519_committee
 
+pytestmark = pytest.mark.slow
+
 DIGEST = b"d" * 32
 READER = make_ed25519_committee(4, 4)
 

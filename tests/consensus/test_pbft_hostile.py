@@ -16,6 +16,8 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from tests.consensus.pbft_nodes import PbftNodes, make_hash_committee, unwrap_statement
 
+pytestmark = pytest.mark.slow
+
 TICKS = 4
 SMALL = Options(heartbeat=2, timeout=TICKS, again=1, checkpoint=2, batch=4, waiting=8)
 LIAR = make_hash_committee(1)

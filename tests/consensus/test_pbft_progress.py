@@ -2,6 +2,8 @@
 Byzantine replicas have.
 """
 
+import pytest
+
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options
@@ -9,6 +11,8 @@ from bot.consensus.quorum import NodeId
 from bot.frozen import replace
 from bot.lab.simulation.pbft.forgery import HashKeys
 from tests.consensus.pbft_nodes import SIZE, PbftNodes, make_hash_committee, unwrap_statement
+
+pytestmark = pytest.mark.slow
 
 NEVER = 10**9
 CALM = Options(heartbeat=1, timeout=NEVER, again=NEVER, checkpoint=2, pipeline=1)

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from bot.consensus.quorum import INFINITE_INDEX, JointMajority, MajorityQuorum, NodeId, VoteResult
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
@@ -10,6 +12,8 @@ from bot.vocabulary import Index
 from tests.consensus.datadriven import Case, find_case_folder, read_cases
 from tests.consensus.harness import parse_membership_changes
 from tests.consensus.pictures import render_progress, render_quorum_chart
+
+pytestmark = pytest.mark.slow
 
 POLLS = {VoteResult.PENDING: "VotePending", VoteResult.LOST: "VoteLost", VoteResult.WON: "VoteWon"}
 

@@ -11,6 +11,8 @@ from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.roles import RaftRole
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
+pytestmark = pytest.mark.slow
+
 LONG = 40
 WITHOUT_1 = MembershipChange((Change(ChangeKind.REMOVE, NodeId(1)),))
 

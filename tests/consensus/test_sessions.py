@@ -10,6 +10,8 @@ from bot.consensus.raft.sessions import SessionTable, StaleCommand
 from bot.errors import BrokenInvariant
 from bot.vocabulary import Index, Term
 
+pytestmark = pytest.mark.slow
+
 ORIGIN = NodeId(7)
 
 

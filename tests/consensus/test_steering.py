@@ -8,6 +8,8 @@ from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.membership_planner import MAX_LAG_ENTRIES, plan_next_step
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("voters", "wanted", "down", "expected"),

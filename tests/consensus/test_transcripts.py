@@ -6,6 +6,8 @@ from bot.consensus.raft.invariants import INVARIANTS
 from tests.consensus.datadriven import find_case_folder, read_cases
 from tests.consensus.transcript import TranscriptRunner, normalize_transcript
 
+pytestmark = pytest.mark.slow
+
 
 def test_raft_core_reproduces_etcd_raft_interaction_transcripts(monkeypatch: pytest.MonkeyPatch) -> None:
     # these nodes start with a log of term 1 and the promise of term 0, which no node of ours can come to

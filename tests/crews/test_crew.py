@@ -23,6 +23,8 @@ from tests.crews.briefs import briefs
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.roadmap import PLAN, T2, T3, W2, W3, make_crew_job
 
+pytestmark = pytest.mark.slow
+
 
 def ask_and_validate(part: Part, brief: Brief, matching: str | None = None) -> str:
     """Return the word model's answer, after validating it as a crew does."""

@@ -16,6 +16,8 @@ from tests.crews.injections import INJECTIONS
 from tests.crews.plan import BRIEF
 from tests.crews.roadmap import make_crew_job
 
+pytestmark = pytest.mark.slow
+
 GOLD = [load_labelled_plan(file) for file in LABELLED_PLAN_FILES]
 PLACES = len(BRIEF.work) + len(BRIEF.theory)
 

@@ -20,6 +20,8 @@ from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider
 from tests.crews.roadmap import make_crew_job
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(bot.__file__).parent.parent
 SECRETS = {
     "ECOS_APP_ID": "1",

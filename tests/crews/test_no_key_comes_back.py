@@ -31,6 +31,7 @@ def quoting(*secrets: str) -> Behaviour:
     return lambda _: Reply(401, told.encode())
 
 
+@pytest.mark.slow
 def test_api_key_is_redacted_from_provider_errors(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = quoting(KEY)
 

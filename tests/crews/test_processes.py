@@ -25,6 +25,8 @@ from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply, answer_with_word_model, identify_agent
 from tests.crews.roadmap import PLAN, make_crew_job
 
+pytestmark = pytest.mark.slow
+
 MODEL = ModelSettings("openai/never-asked", "http://127.0.0.1:9")
 
 

@@ -22,6 +22,7 @@ hostile = st.lists(
 ).map("".join)
 
 
+@pytest.mark.slow
 @given(briefs(), hostile, st.text())
 def test_issue_text_cannot_escape_the_prompt_data_block(brief: Brief, words: str, around: str) -> None:
     work = tuple(replace(fact, title=words, body=words, ref=words) for fact in brief.work)
@@ -39,6 +40,7 @@ def test_issue_text_cannot_escape_the_prompt_data_block(brief: Brief, words: str
     assert [fact["title"] for fact in read["work"]] == [to_plain_line(words, 240)] * len(work)
 
 
+@pytest.mark.slow
 @given(briefs())
 def test_prompt_data_has_no_hidden_characters_html_comments_or_repository_ids(brief: Brief) -> None:
     work = tuple(replace(fact, item=replace(fact.item, repo=RepoId(987654321))) for fact in brief.work)
@@ -87,6 +89,7 @@ def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None
         parse_data_block(prompt)
 
 
+@pytest.mark.slow
 @given(briefs())
 def test_title_with_special_characters_round_trips_through_the_prompt_data_block(brief: Brief) -> None:
     read = parse_data_block(render_data_block(replace(brief, title="a < b > c \\u003c “é”")))

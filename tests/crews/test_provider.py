@@ -27,6 +27,8 @@ from tests.crews.provider import (
 from tests.crews.provider_harness import reply_by_agent
 from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, T2, T3, W2, W3, make_crew_job
 
+pytestmark = pytest.mark.slow
+
 
 def reply_with_login_page(_: Messages) -> Reply:
     return Reply(body=b"<html>Please log in</html>", type="text/html")

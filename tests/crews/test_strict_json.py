@@ -25,16 +25,19 @@ from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, make_work_fact
 
 
+@pytest.mark.slow
 @given(briefs())
 def test_crew_brief_round_trips_through_json(brief: Brief) -> None:
     assert parse_brief(serialize_brief(brief)) == brief
 
 
+@pytest.mark.slow
 @given(steps)
 def test_crew_step_round_trips_through_json(step: Step) -> None:
     assert parse_step(serialize_step(step)) == step
 
 
+@pytest.mark.slow
 @given(briefs(), steps)
 def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(brief: Brief, step: Step) -> None:
     order = encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
@@ -43,6 +46,7 @@ def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(brief: Bri
         assert line.index(b"\n") == len(line) - 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("letter", ["\N{GRINNING FACE}", "\N{CJK UNIFIED IDEOGRAPH-6F22}", '"'])
 def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> None:
     words = letter * MAX_FACT_TEXT_LENGTH
@@ -72,6 +76,7 @@ def get_parse_error(text: str) -> str:
     return ""
 
 
+@pytest.mark.slow
 @given(st.text() | jsons.map(json.dumps))
 def test_arbitrary_text_parses_or_fails_with_a_short_one_line_error(text: str) -> None:
     refusal = get_parse_error(text)

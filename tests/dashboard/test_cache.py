@@ -18,6 +18,8 @@ from tests.dashboard.web_harness import open_event_stream
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def harness() -> AgentHarness:

@@ -17,6 +17,8 @@ from tests.features.claims.harness import MINUTE
 from tests.features.plan_lines.lines_harness import Plan
 from tests.features.split.split_harness import HERE, WAZAA
 
+pytestmark = pytest.mark.slow
+
 APPROVE = "/actions/approve"
 long = pytest.mark.long
 
@@ -92,6 +94,7 @@ def test_approving_a_split_needs_write_access_to_each_target_repository() -> Non
     assert (site.filed(), [*OPEN_DRAFTS.of(site.state)]) == ([], [])
 
 
+@pytest.mark.guard
 def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
     site = build_site_with_split()
     proposal = site.proposal()
@@ -103,6 +106,7 @@ def test_split_draft_without_checkboxes_offers_reject_but_not_approve() -> None:
     assert (">Approve<" in page, "If you approve" in page, ">Reject<" in page) == (False, False, True)
 
 
+@pytest.mark.guard
 def test_home_page_offers_to_approve_a_split_only_while_it_has_checkboxes() -> None:
     site = build_site_with_split()
     assert ">Read and approve<" in Visitor(site, "anna").html("/")
@@ -148,6 +152,7 @@ def test_approve_comment_applies_to_a_draft_edit_found_in_the_same_poll() -> Non
     assert site.list_filed() == ["N2", "N3"]
 
 
+@pytest.mark.guard
 def test_approving_a_line_edit_draft_on_the_dashboard_updates_the_plan() -> None:
     plan = Plan(site := Site())
     site.act_and_settle(acts.CloseIssue, "anna", plan.first)

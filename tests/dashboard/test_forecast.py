@@ -69,6 +69,7 @@ def test_outside_blockers_and_dependency_chains_delay_the_forecast() -> None:
     assert "cycle" in plan.refusal()
 
 
+@pytest.mark.slow
 def test_forecast_gives_no_date_with_too_little_history_or_too_much_work() -> None:
     new = Plan(0)
     new.part(opened=1)
@@ -111,6 +112,7 @@ def build_story_with_old_issues(*dates: str) -> str:
     return ECOSYSTEM.replace("[{number: 20,", f"[{', '.join(rows)}, {{number: 20,")
 
 
+@pytest.mark.slow
 def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
@@ -187,6 +189,7 @@ def test_finished_sub_issues_of_a_dropped_phase_still_count_toward_the_pace() ->
     assert plan.compute_forecast().details[1:3] == ("Open items: 10.", "In the last 6 weeks: 6 finished, 0 added.")
 
 
+@pytest.mark.slow
 def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children() -> None:
     team = Team()
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
@@ -275,6 +278,7 @@ def test_forecast_names_a_dropped_dependency_instead_of_giving_a_date(waiter: st
     assert plan.refusal() == "No date: this plan waits for WAZAA#901, which was dropped."
 
 
+@pytest.mark.slow
 def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
     harness = AgentHarness()
     boxes = "- [ ] #31\n- [ ] Take the pictures\n- [ ] Read the proofs\n- [x] Choose a font"

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from bot.dashboard import translation
 from bot.dashboard.render import get_template_environment
 from bot.vocabulary import Language
@@ -35,6 +37,7 @@ def placeholders(text: str) -> set[str]:
     return set(re.findall(r"%\(\w+\)s|%%|%", text)) - {"%(num)s"}
 
 
+@pytest.mark.slow
 def test_french_catalog_has_exactly_the_marked_texts_with_the_same_placeholders() -> None:
     texts, french = ({forms[0]: forms for forms in find_translatable_texts()}, translation.load_french_catalog())
     assert sorted(texts.keys() - french.keys()) == []
@@ -50,6 +53,7 @@ def test_french_catalog_has_no_duplicate_entries() -> None:
     assert [text for text, count in counts.items() if count > 1] == []
 
 
+@pytest.mark.slow
 def test_dashboard_language_follows_the_policy_setting() -> None:
     page = Visitor(AgentHarness(policy=build_test_policy(language="fr"))).html("/")
     assert '<html lang="fr">' in page

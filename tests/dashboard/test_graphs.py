@@ -13,6 +13,8 @@ from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 
+pytestmark = pytest.mark.slow
+
 PAGE = "/masters/gerivdb/WAZAA/29"
 
 

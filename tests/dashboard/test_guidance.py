@@ -12,6 +12,8 @@ from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 PLAN = "/masters/gerivdb/WAZAA/29"
 

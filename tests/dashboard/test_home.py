@@ -18,6 +18,8 @@ from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.properties.all_pages import populate_agent_runs
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN = "WAZAA#29"
 WAZAA = parse_issue_name(PLAN).repo
 

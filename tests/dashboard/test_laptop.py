@@ -37,6 +37,7 @@ def list_links(page, element):
     return re.findall('href="(.*?)"', re.search(f"<{element}.*?</{element}>", page, re.DOTALL)[0])
 
 
+@pytest.mark.slow
 def test_pages_for_servers_move_to_the_footer_only_on_a_laptop(tmp_path):
     harness = AgentHarness()
     laptop = open_on_laptop(harness, tmp_path)
@@ -48,6 +49,7 @@ def test_pages_for_servers_move_to_the_footer_only_on_a_laptop(tmp_path):
     assert "/deliveries" in list_links(shared.html("/"), "nav")
 
 
+@pytest.mark.slow
 def test_laptop_shows_and_reads_local_times_and_its_json_keeps_utc(tmp_path, in_paris):
     harness = AgentHarness()
     harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")

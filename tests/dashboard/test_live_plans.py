@@ -11,6 +11,8 @@ from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 HOME = parse_issue_name("FLUENCE#1").repo
 ISSUES = (
     "title: Asleep",

@@ -9,6 +9,8 @@ from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN, OTHER = "WAZAA#29", "FLUENCE#20"
 
 

@@ -15,6 +15,8 @@ from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def harness() -> AgentHarness:

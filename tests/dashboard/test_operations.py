@@ -39,6 +39,7 @@ def harness() -> AgentHarness:
     return harness
 
 
+@pytest.mark.slow
 def test_agent_pages_show_claims_offers_and_paginated_session_notes(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -101,6 +102,7 @@ def test_paginated_delivery_list_covers_every_received_event(
     assert max(counts) < sum(counts) == sum(isinstance(payload, Received) for payload in harness.list_payloads())
 
 
+@pytest.mark.slow
 def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hides_private_repositories() -> None:
     harness = AgentHarness()
     harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")

@@ -16,6 +16,8 @@ from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.runs.run_harness import start_polling
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
 AWKWARD = 'PRD/<b onclick="x">été & #1?.md'

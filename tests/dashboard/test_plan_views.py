@@ -59,6 +59,7 @@ def get_board_columns(visitor: Visitor, query: str = "") -> dict[str, list[str]]
     return {column["status"]: [*map(name, column["rows"])] for column in found if column["rows"]}
 
 
+@pytest.mark.slow
 def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(visitor: Visitor) -> None:
     found = visitor.json(PAGE)["tree"]
     assert [*lines(found["rows"])] == [
@@ -79,6 +80,7 @@ def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(visi
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 
 
+@pytest.mark.slow
 def test_board_matches_the_tree_items_and_the_status_counts_in_the_header(visitor: Visitor) -> None:
     found, counts = get_board_columns(visitor), visitor.json(PAGE)["counts"]["statuses"]
     assert {status: len(found.get(status, ())) for status in counts} == counts
@@ -99,6 +101,7 @@ def test_status_counts_are_explained_include_nested_items_and_ignore_filters(vis
     assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
 
 
+@pytest.mark.slow
 def test_plan_filters_keep_the_parents_of_matches_and_persist_across_tabs(visitor: Visitor) -> None:
     found = visitor.json(f"{PAGE}?worker=anna")["tree"]
     assert [*lines(found["rows"])] == ["FLUENCE#20: in progress", "  FLUENCE#23: in progress"]
@@ -227,6 +230,7 @@ def plan_in(team: Team) -> PlanPresenter:
     return PlanPresenter(team.get_item_id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
 
 
+@pytest.mark.slow
 def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views() -> None:
     team = Team()
     solved = team.add("A")
@@ -241,6 +245,7 @@ def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views(
     assert plan.rollup.progress.total == count_plan_contents(contents)["open"]["own"] == 2
 
 
+@pytest.mark.slow
 def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_views() -> None:
     team = Team()
     dropped, waiting = team.add("A"), team.add("B")
@@ -263,6 +268,7 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
     )
 
 
+@pytest.mark.slow
 def test_graph_board_and_needs_you_list_include_items_of_a_nested_plan() -> None:
     harness = AgentHarness()
     harness.comment_and_settle("anna", "ECOYSTEM#236", "/ecos link WAZAA#29 as part-of")

@@ -62,6 +62,7 @@ def test_line_break_in_a_title_cannot_add_an_issue():
     assert find_changed_fields(fields, form) == {"N1.title": "A - [x] N2 B"}
 
 
+@pytest.mark.slow
 def test_approve_with_unsaved_edits_files_what_the_form_shows_at_once():
     site = build_site_with_split()
     form = DraftForm(Visitor(site, "anna"), site.page())
@@ -104,6 +105,7 @@ def test_edit_without_write_rights_or_csrf_token_changes_nothing():
     assert site.proposal().body == before
 
 
+@pytest.mark.slow
 def test_edit_that_crossed_one_on_github_shows_both_and_needs_a_second_approval():
     site = build_site_with_split()
     form = DraftForm(Visitor(site, "anna"), site.page())
@@ -118,6 +120,7 @@ def test_edit_that_crossed_one_on_github_shows_both_and_needs_a_second_approval(
     assert [issue.title for issue in site.filed()][1:] == ["Mine"]
 
 
+@pytest.mark.slow
 def test_edit_on_github_that_is_not_polled_yet_is_not_overwritten():
     site = PolledSite()
     form = DraftForm(sign_in_with_key(site), site.page())
@@ -183,6 +186,7 @@ def test_form_of_a_replaced_proposal_shows_what_was_typed_and_the_new_proposal()
     assert site.page() not in Visitor(site).get(old_path).text
 
 
+@pytest.mark.slow
 def test_revision_gives_the_planner_answers_and_edits_and_leads_to_the_new_proposal():
     site = PlannedSite()
     anna = site.visit("anna")

@@ -10,6 +10,8 @@ from bot.vocabulary import Relation, RepoName
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.claims.harness import AgentHarness
 
+pytestmark = pytest.mark.slow
+
 PAGE = "/related"
 PAIR = "gerivdb/FLUENCE/21 gerivdb/ECOYSTEM/237"
 TITLE = "Login <script> forgets passwords"
@@ -45,6 +47,7 @@ def test_related_page_and_its_old_url_suggest_similar_items_without_existing_lin
     assert (earlier["status"], words[PAIR]) == ("shown", TITLE.split())
 
 
+@pytest.mark.guard
 def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harness: AgentHarness) -> None:
     before = harness.state.applied_index
     assert post_verdict(harness, "rita", "related") == post_verdict(harness, "rita", "reject") == 403
@@ -65,6 +68,7 @@ def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHa
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
 
 
+@pytest.mark.guard
 def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_page(harness: AgentHarness) -> None:
     for login, other in (("rita", "FLUENCE#21"), ("anna", "Vault#7")):
         user, here = Visitor(harness, login).user, harness.get_item_id("WAZAA#31")

@@ -27,6 +27,8 @@ from tests.features.runs.joint_harness import API, WEB, get_short_item_name
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 SEND = "/actions/remarks"
 SAVE = "/actions/save-remarks"
 PLAN = "all pull requests"
@@ -198,6 +200,7 @@ def test_refused_remarks_stay_with_their_reason_and_all_others_reach_the_agent(n
     assert len(rows) + len(unsent) == 56
 
 
+@pytest.mark.guard
 def test_only_the_own_origin_with_rights_sends_or_drops(night):
     tab = Tab(night)
     tab.type(PLAN, "Mine")

@@ -23,6 +23,8 @@ from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PRIVATE = "Vault"
 MARKUP = '<script>alert("x")</script>'
 
@@ -126,6 +128,7 @@ def print_review(harness, capsys):
     return capsys.readouterr().out
 
 
+@pytest.mark.guard
 def test_cli_review_warns_that_no_runner_tested_a_manual_push(capsys):
     harness = start_with_delivery()
     assert "no runner tested" not in print_review(harness, capsys)
@@ -145,6 +148,7 @@ def test_cli_review_warns_that_a_repair_commit_is_not_fetched_yet(capsys):
     assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
 
 
+@pytest.mark.guard
 def test_review_missing_a_reported_pull_request_is_marked_incomplete_and_offers_no_merge(capsys):
     harness = RunHarness(2)
     harness.deliver(harness.job())
@@ -232,6 +236,7 @@ def test_files_beyond_the_page_line_limit_are_listed_with_a_github_link(monkeypa
     assert 'is cut. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
 
 
+@pytest.mark.guard
 def test_review_omits_hidden_repositories_and_shows_code_only_with_read_access():
     harness = RunHarness()
     rita = Visitor(harness, "rita")

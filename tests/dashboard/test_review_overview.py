@@ -19,6 +19,8 @@ from tests.features.runs.joint_harness import API, WEB
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def get_path(harness):
     return f"/review/gerivdb/{harness.plan.replace('#', '/')}"
@@ -166,6 +168,7 @@ def test_reload_shows_a_push_that_no_poll_has_found_yet():
     assert read_outlook(desk)["answer"] == "after-checks", "GitHub has yet to look for conflicts"
 
 
+@pytest.mark.guard
 def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(monkeypatch):
     monkeypatch.setattr("bot.dashboard.review.branches.MAX_FETCHED_PULLS", 0)  # It shows stored heads.
     desk = MergeHarness(polls=True)

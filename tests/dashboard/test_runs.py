@@ -48,6 +48,7 @@ def test_agent_output_and_cost_are_visible_only_with_write_access() -> None:
     assert "words" not in str([record.entry for record in harness.history.read()][-8:])
 
 
+@pytest.mark.slow
 def test_running_attempt_shows_no_time_until_its_agent_has_used_some() -> None:
     harness = RunHarness()
     job, anna = harness.job(), Visitor(harness, "anna")
@@ -100,6 +101,7 @@ def test_dashboard_action_rechecks_the_user_role_on_github() -> None:
     assert find_open_question(item, harness.state)
 
 
+@pytest.mark.slow
 def test_dashboard_answer_is_posted_on_the_issue_and_passed_to_the_agent() -> None:
     harness = RunHarness()
     harness.limit(attempts=1)
@@ -162,6 +164,7 @@ def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothin
     assert harness.state.applied_index == applied
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", [AnonymousAccess.NO, pytest.param(AnonymousAccess.EVERYTHING, marks=long)])
 def test_dashboard_key_signs_in_as_operator_and_is_removed_from_the_url(how: AnonymousAccess) -> None:
     harness = RunHarness()
@@ -207,6 +210,7 @@ def test_agent_proposal_to_drop_an_issue_can_be_released_but_not_answered() -> N
     assert find_open_question(harness.get_item_id(CHORE), harness.state) is None
 
 
+@pytest.mark.slow
 def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     harness = RunHarness()
     job, anna, item = harness.job(), Visitor(harness, "anna"), harness.get_item_id(harness.issue)
@@ -232,6 +236,7 @@ def test_stale_release_form_cannot_end_a_newer_claim_or_question() -> None:
     assert harness.job().attempt == 2
 
 
+@pytest.mark.slow
 def test_agent_is_notified_of_a_human_answer_and_its_account_cannot_answer() -> None:
     harness = RunHarness(policy=replace(build_test_policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),)))
     token = harness.call("ada", tools.Claim(CHORE))["token"]

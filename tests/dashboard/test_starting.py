@@ -15,6 +15,8 @@ from tests.features.runs.requests_harness import STRICT
 from tests.features.runs.run_harness import RunHarness, start_polling
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 
 
@@ -27,6 +29,7 @@ def press(visitor, page, action, **more):
     return visitor.post(f"/actions/{action}", **form, **more)
 
 
+@pytest.mark.guard
 def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text():
     harness = RunHarness(policy=STRICT)
     wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a <b onclick=x>button</b>.")
@@ -49,6 +52,7 @@ def test_run_button_is_operator_only_and_approves_only_the_displayed_issue_text(
     assert harness.job(plan=None).title == "A wish"
 
 
+@pytest.mark.guard
 def test_run_button_on_a_plan_requests_its_issues_and_redirects_to_unapproved_text():
     harness = RunHarness(2, policy=STRICT)
     wish = harness.create_issue("rita", "WAZAA", "A wish")

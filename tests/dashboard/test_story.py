@@ -11,6 +11,8 @@ from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import Visitor
 from tests.features.runs.run_harness import WAZAA
 
+pytestmark = pytest.mark.slow
+
 WISH = "round <i>half</i> to even"
 ESCAPED_WISH = "round &lt;i&gt;half&lt;/i&gt; to even"
 

@@ -20,6 +20,8 @@ from bot.vocabulary import DAY, Permission, Visibility
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, sign_in_with_key
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 FAILED = AgentAttemptEnding.TESTS_FAILED
 
 
@@ -41,6 +43,7 @@ class TranscriptHarness(RunHarness):
         return is_taken
 
 
+@pytest.mark.guard
 def test_transcript_has_each_attempt_once_as_masked_text_until_its_issue_is_deleted(tmp_path):
     harness = TranscriptHarness(tmp_path)
     anna = Visitor(harness, "anna")

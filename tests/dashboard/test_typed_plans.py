@@ -13,6 +13,8 @@ from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 
 def preview(visitor, **form):
     """Submit the box, and return the form that confirms what the answer shows."""
@@ -41,6 +43,7 @@ def test_pasted_plan_is_previewed_and_a_double_click_splits_it_once():
     assert "Show the balance" in anna.html(f"/drafts/{draft}")
 
 
+@pytest.mark.guard
 def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown():
     harness = AgentHarness()
     anna, rita = Visitor(harness, "anna"), Visitor(harness, "rita")

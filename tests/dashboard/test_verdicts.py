@@ -158,6 +158,7 @@ def test_only_the_command_with_old_failures_is_qualified_and_a_caveat_of_the_run
         assert shown.count("another command checked nothing") == 1
 
 
+@pytest.mark.slow
 def test_terminal_names_a_command_that_will_check_nothing_in_the_merge(capsys):
     night = Night()
     job = night.job()
@@ -192,6 +193,7 @@ def test_merge_warns_of_a_project_without_a_test_command_also_after_a_repair_els
     assert any("no test command covers" in row.note for row in night.ask(ListMerge(night.plan)).warnings)
 
 
+@pytest.mark.slow
 def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
     night = Night()
     night.push(SOUND)
@@ -232,6 +234,7 @@ def test_page_of_a_merge_and_reply_to_its_command_warn_of_weakened_tests():
     assert any("earlier tests no longer" in comment.body for comment in night.world.store.comments.values())
 
 
+@pytest.mark.slow
 def test_findings_do_not_touch_a_merge_and_their_cost_is_only_for_writers():
     night = Night()
     night.push(
@@ -291,6 +294,7 @@ def test_commit_of_a_person_stays_unchecked_below_a_repair():
     assert night.list_verdicts() == ["not checked"]
 
 
+@pytest.mark.slow
 def test_plan_is_reviewed_although_the_reviews_of_its_issues_were_refused():
     night = Night()
     night.push(replace(SOUND, review=ModelReview(PROFILE, ReviewFailure.LIMIT)))
@@ -311,6 +315,7 @@ def test_clean_merges_of_the_base_outdate_no_review():
     assert night.take() is None
 
 
+@pytest.mark.slow
 def test_request_for_a_review_counts_the_issues_that_are_worth_a_look():
     night = Night()
     night.push(SOUND)
@@ -322,6 +327,7 @@ def test_request_for_a_review_counts_the_issues_that_are_worth_a_look():
     assert "1 issue worth a look" in Visitor(night, "anna").html("/")
 
 
+@pytest.mark.slow
 def test_description_says_which_issue_and_commit_each_result_is_about():
     night = Night()
     night.push(SOUND)

@@ -74,6 +74,7 @@ def site() -> Site:
     return Site()
 
 
+@pytest.mark.slow
 def test_oauth_sign_in_can_start_on_one_replica_and_finish_on_another(site: Site) -> None:
     first, second, foreign = site.visitor(), site.visitor(), site.visitor(key=b"another")
     assert first.get("/").status_code == first.get("/nothing.json").status_code == 401
@@ -205,6 +206,7 @@ def test_sign_in_at_localhost_redirects_to_the_public_url_without_looping(site: 
     assert "github.test" in visitor.send("GET", there, headers=local).headers["location"]
 
 
+@pytest.mark.slow
 def test_slow_page_does_not_block_live_updates_of_other_pages(site: Site) -> None:
     streams = site.visitor().dashboard.live
 
@@ -233,6 +235,7 @@ def test_burst_of_page_requests_yields_to_the_bot_between_pages(site: Site) -> N
     assert order == ["page", "bot"] * 3
 
 
+@pytest.mark.slow
 def test_live_updates_fire_only_for_changes_visible_to_the_viewer(monkeypatch: pytest.MonkeyPatch) -> None:
     site = Site()
     tom, anybody = site.visitor("tom"), site.visitor(open=AnonymousAccess.PUBLIC)

@@ -89,6 +89,7 @@ def check_out(workspace: Path, before: str, after: str) -> None:
         subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "settings"], check=True)
 
 
+@pytest.mark.slow
 async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
     tmp_path: Path, observer: Observer | None
 ) -> None:

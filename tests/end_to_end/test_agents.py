@@ -10,7 +10,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, wait_until
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_cli_agent_can_claim_work_once_confirmed_and_loses_claims_when_revoked(tmp_path: Path) -> None:

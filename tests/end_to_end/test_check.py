@@ -15,7 +15,7 @@ from tests.end_to_end.check_harness import KIVA, STORY, build_token_environment
 from tests.end_to_end.process import ecos
 from tests.lab.sandbox.client import Client
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 FLOW = IssueRef(RepoName("gerivdb", "FLUENCE"), 21)
 PERMISSIONS = {"contents": "read", "issues": "read", "pull_requests": "read"}
 SETTINGS = "checks: gate\nrepositories: {WAZAA: [lib]}\n"

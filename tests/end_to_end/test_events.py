@@ -16,7 +16,7 @@ from tests.cli.living import STORY, LiveSandbox, open_live_sandbox, run_bot_in_s
 from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos, wait_until
 from tests.messaging.redis_servers import RedisServer
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def link(life: LiveSandbox, replica: Running, text: str) -> None:

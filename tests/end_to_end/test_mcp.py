@@ -33,7 +33,7 @@ from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
 from tests.end_to_end.mcp_harness import register_agent
 from tests.end_to_end.process import ROOT, EcosProcess, ecos, get_fork_client_command, spawn_ecos
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 Call = Callable[[str, dict[str, Any]], Awaitable[CallToolResult]]
 Connected = AsyncIterator[tuple[ListToolsResult, Call]]
 

@@ -14,7 +14,7 @@ from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_s
 from tests.end_to_end.operator_harness import park, read_data_folder
 from tests.end_to_end.process import ecos, run_ecos_serve
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 LINK = ("link", "FLUENCE#20", "--as", "depends-on", "from", "WAZAA#29")
 UNLINK = ("unlink", "FLUENCE#20", "as", "depends-on", "from", "WAZAA#29")
 

@@ -13,7 +13,7 @@ from tests.cli.living import open_live_sandbox
 from tests.data_folders import OWN_DATA
 from tests.end_to_end.process import ecos, run_ecos_serve
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 OLDER = OWN_DATA / "ledgers/8268549-drafting.tar.xz"
 """Its snapshot and its decisions are of an earlier version: today's can neither load nor repeat them."""

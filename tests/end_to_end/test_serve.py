@@ -27,7 +27,7 @@ from tests.end_to_end.process import (
 )
 from tests.webhooks.deliveries import build_comment_created_body, build_signed_headers
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 def list_comment_receipts(life: LiveSandbox) -> list[Done]:

@@ -10,7 +10,7 @@ from bot.log.reader import LedgerReader
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.end_to_end.process import load_state_from_ledger, run_delaying_proxy, run_quick_bot, wait_until
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 LATER = [pytest.param(step, marks=pytest.mark.long) for step in ("received", "decided", "attempting", "done")]
 STEPS = ("written", *LATER)
 """``written``: GitHub has the comment, and its answer never arrives."""

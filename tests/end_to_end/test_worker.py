@@ -31,7 +31,7 @@ from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN
 from tests.end_to_end.process import ecos, wait_until
 from tests.end_to_end.worker_harness import run_worker
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def ask_for_a_draft(life: LiveSandbox, replica: Running) -> str:

@@ -14,7 +14,7 @@ from tests.cli.living import open_live_sandbox, wait_until_bot_idle
 from tests.end_to_end.wrong_clock_harness import YEAR, Clock, bot
 from tests.features.sessions.served import SessionHarness, build_story_yaml, open_session_harness
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def create_sessions_and_claim(served: SessionHarness) -> None:

@@ -10,6 +10,8 @@ from hypothesis import strategies as st
 from tests.fuzz.seeds import FRAGMENTS, build_seed_inputs
 from tests.fuzz.targets import TARGETS
 
+pytestmark = pytest.mark.slow
+
 PLACES = (
     *(b"%s", b"See %s of #2", b"| a |\n|---|\n| %s |", b"- [ ] %s", b"/ecos link %s"),
     *(b"> Depends-On: %s", b"Blocks: %s", b"%s depends\non #2"),

@@ -16,6 +16,8 @@ from bot.text.relations import build_grammar_settings, normalize_words
 from bot.text.section import strip_sections
 from tests.text.statements import find_links
 
+pytestmark = pytest.mark.slow
+
 GRAMMAR = build_grammar_settings(aliases=("wazaa",))
 
 HUGE_ENTITY = f"&#{'9' * 5_000};"

@@ -39,6 +39,7 @@ def pem(form: PrivateFormat, encryption: KeySerializationEncryption | None = Non
     return get_app_key().private_bytes(Encoding.PEM, form, encryption or NoEncryption()).decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", [PrivateFormat.TraditionalOpenSSL, PrivateFormat.PKCS8])
 def test_both_pem_forms_of_a_key_are_read(form: PrivateFormat) -> None:
     assert load_private_key(pem(form)).private_numbers() == get_app_key().private_numbers()

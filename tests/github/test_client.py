@@ -125,6 +125,7 @@ def test_rate_limit_response_is_returned_without_waiting_or_retrying(status: int
     assert len(server.asked) == 2
 
 
+@pytest.mark.slow
 def test_write_that_times_out_is_reported_as_sent_and_not_retried() -> None:
     async def script(asked: ReceivedRequest) -> Say:
         if asked.method == "POST" and not is_token_request(asked):
@@ -178,6 +179,7 @@ def test_request_is_reported_as_not_sent_when_the_connection_is_refused() -> Non
     assert asyncio.run(scene()) == NoAnswer("ConnectError", sent=False)
 
 
+@pytest.mark.slow
 def test_request_is_reported_as_not_sent_after_a_connect_timeout() -> None:
     async def scene(url: str) -> Outcome:
         async with create_app_client(url, timeout=0.6) as github:
@@ -319,6 +321,7 @@ def test_a_full_page_of_the_longest_comments_is_read() -> None:
     assert {parsed_comment.body for parsed_comment in read} == {"é" * 65_536}
 
 
+@pytest.mark.slow
 def test_concurrent_large_responses_are_all_read_completely(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.github.client.LARGE_RESPONSE_BYTES", 100_000)
     say = Say(200, ["a" * 1_000_000])

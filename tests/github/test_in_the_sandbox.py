@@ -43,6 +43,8 @@ from tests.github.app import Clock
 from tests.lab.sandbox.client import APP_ID, START, private_key, world_from
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN = IssueRef(WAZAA, 29)
 

@@ -51,6 +51,7 @@ def test_job_log_download_is_sent_without_the_authorization_header(same_host):
     assert "authorization" not in asked.headers
 
 
+@pytest.mark.slow
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("ranges", [False, True])
 @pytest.mark.parametrize("place", [0, 1, 2])
@@ -62,6 +63,7 @@ def test_of_a_long_log_only_the_error_and_the_end_are_kept(place, ranges):
     assert len(requests) == 1 + ranges
 
 
+@pytest.mark.slow
 def test_a_log_of_nothing_but_errors_is_bounded_too():
     outcome, _ = download(serve(FAILURE * 300_000))
     assert len(outcome.body) < 2 * log_download.MAX_ERROR_CONTEXT_BYTES

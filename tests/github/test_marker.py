@@ -1,3 +1,4 @@
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -19,6 +20,7 @@ MARKERS = st.one_of(
 )
 
 
+@pytest.mark.slow
 @given(st.text(), MARKERS)
 def test_text_and_marker_can_both_be_read_back_from_a_comment_body(text: str, marker: str) -> None:
     body = append_marker(text, marker)
@@ -43,6 +45,7 @@ def test_rollup_marker_is_distinguished_from_a_reply_marker() -> None:
     assert not is_roll_up_marker(build_reply_marker(ActionId("abc")))
 
 
+@pytest.mark.slow
 @given(st.text(alphabet=st.characters(codec="utf-8") | st.sampled_from("\ud800\r\n")))
 def test_digest_accepts_any_text_including_lone_surrogates(text: str) -> None:
     assert len(hash_text(text)) == 20

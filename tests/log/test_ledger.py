@@ -223,6 +223,7 @@ def test_erased_text_is_removed_from_all_ledger_files(tmp_path: Path) -> None:
     ledger.close()
 
 
+@pytest.mark.slow
 def test_erased_text_leaves_the_write_ahead_log_once_a_read_transaction_ends(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -274,6 +275,7 @@ def cut_power_before_write(disk: Disk, name: str) -> Callable[[str, str], None]:
     return trouble
 
 
+@pytest.mark.slow
 def test_write_ahead_log_size_is_bounded_without_explicit_checkpoints(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -291,6 +293,7 @@ def test_write_ahead_log_size_is_bounded_without_explicit_checkpoints(
     assert not wal.exists()
 
 
+@pytest.mark.slow
 def test_long_read_transaction_does_not_block_ledger_writes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.log.checkpoint.MAX_WAL_PAGES", 20)
     ledger = Ledger(tmp_path / "ledger", synchronous="OFF")

@@ -155,6 +155,7 @@ def test_log_accepts_entries_and_batches_exactly_at_the_size_limits() -> None:
     run_as_leader(story)
 
 
+@pytest.mark.slow
 def test_concurrent_appends_are_grouped_into_few_writes_within_count_and_size_limits() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))
@@ -191,6 +192,7 @@ def test_appends_in_consecutive_event_loop_iterations_share_a_single_write() -> 
     assert [count for count, _ in history.groups] == [1, 10]
 
 
+@pytest.mark.slow
 def test_append_is_not_starved_by_a_steady_stream_of_later_appends() -> None:
     async def story(solo: ConsensusLog) -> None:
         first = asyncio.create_task(solo.append([proposal("first")]))
@@ -204,6 +206,7 @@ def test_append_is_not_starved_by_a_steady_stream_of_later_appends() -> None:
     run_as_leader(story)
 
 
+@pytest.mark.slow
 def test_append_raises_overloaded_while_too_many_proposals_are_pending() -> None:
     async def story() -> None:
         solo = SoloLog(history, ME, lambda: Instant(0))

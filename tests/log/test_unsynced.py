@@ -11,6 +11,8 @@ from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record.entry import Entry
 from bot.vocabulary import Index, Instant, Term, TextId
 
+pytestmark = pytest.mark.slow
+
 
 def erases(entry: Entry) -> list[TextId]:
     return [TextId("t")] if entry.kind == "erased" else []

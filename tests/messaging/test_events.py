@@ -16,6 +16,8 @@ from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import HarnessGitHub, make_user_grant, parse_events, read_event_lines, request_events
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def make_harness_with_private_blocker() -> ReplicaHarness:
     harness = make_harness_with_bodies(("Vault#7", "Needed-By: WAZAA#29"), ("WAZAA#29", "Depends on FLUENCE#20"))

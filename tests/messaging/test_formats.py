@@ -90,6 +90,7 @@ def read_golden_lines(name: str) -> list[bytes]:
     return path.read_bytes().splitlines()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("source", "target"), [*product(FORMATS, FORMATS)])
 def test_events_convert_between_every_pair_of_formats_as_in_the_golden_files(source: str, target: str) -> None:
     events = [*map(FORMATS[source].decode, read_golden_lines(source))]

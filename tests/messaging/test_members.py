@@ -29,7 +29,7 @@ from tests.cluster.group.bots import open_bot_group
 from tests.messaging.members import call_operation, fetch_events, get_member_address, make_leader
 from tests.messaging.redis_servers import RedisServer
 
-pytestmark = [pytest.mark.anyio, pytest.mark.usefixtures("held")]
+pytestmark = [pytest.mark.slow, pytest.mark.anyio, pytest.mark.usefixtures("held")]
 
 
 def write_legacy_tokens_file(folder: Path) -> None:

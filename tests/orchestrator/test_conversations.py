@@ -24,6 +24,8 @@ from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import RepoId
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 FILES = sorted((Path(__file__).parent / "conversations").glob("*.txt"))
 GATES = {"default": "observe", "gerivdb/WAZAA": "gate", "gerivdb/FLUENCE": "advise"}
 POLICIES: dict[str, dict[str, Any]] = {

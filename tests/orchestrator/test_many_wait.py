@@ -36,6 +36,8 @@ from tests.orchestrator.decider import APP, HERE, OWNER, WAZAA
 from tests.orchestrator.harness import build_log_with_outbox, count_function_calls, make_issue_ids
 from tests.state.logs import START, LogBuilder
 
+pytestmark = pytest.mark.slow
+
 FEW, MANY = 100, 5_000 if LONG else 1_000
 
 

@@ -29,6 +29,8 @@ from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd
 from tests.cluster.raft_group import DEDUPLICATED_KINDS, RaftTestGroup
 
+pytestmark = pytest.mark.slow
+
 Story = Callable[[ConsensusLog], Awaitable[Any]]
 NOW = Instant(7)
 WORDS = make_salted_text("words \ud83d", b"s" * 16)

@@ -17,6 +17,8 @@ from tests.conftest import LONG
 from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())
 LATE = WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3)
 LOST = WebhookRates(dropped=0.5)

@@ -45,6 +45,7 @@ def test_every_action_kind_has_a_fault_injection_case() -> None:
     assert index_write_kinds().keys() == {(MergePull, None), *(case.kind for case in CASES.values())}
 
 
+@pytest.mark.slow
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("stale_lists", [0, 3_000])
 @pytest.mark.parametrize("trouble", TROUBLES)

@@ -22,7 +22,7 @@ from bot.vocabulary import Instant, IssueId, RepoId
 from tests.promises.older_ledgers_harness import data as data
 from tests.promises.older_ledgers_harness import find_losses
 
-pytestmark = pytest.mark.parametrize("left", ["84d507c3-notes"])
+pytestmark = [pytest.mark.slow, pytest.mark.parametrize("left", ["84d507c3-notes"])]
 
 CORE, APP = RepoId(1000003), RepoId(1000004)
 PLAN = IssueId(CORE, 1)

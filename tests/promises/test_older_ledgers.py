@@ -26,7 +26,7 @@ from tests.promises.older_ledgers_harness import LEDGERS, LEFT, find_losses
 from tests.promises.older_ledgers_harness import data as data
 from tests.promises.told import describe_ledger
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]

@@ -20,6 +20,8 @@ from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 from tests.conftest import LONG
 
+pytestmark = pytest.mark.slow
+
 ONCE = frozenset({"received"})
 SEEDS = range(240 if LONG else 60)
 OPERATIONS = 500

@@ -135,6 +135,7 @@ def parameter_lines(parameter: click.Parameter, context: click.Context) -> Itera
         yield f"{name}: shows its default"
 
 
+@pytest.mark.slow
 def test_cli_commands_and_options_match_golden_file() -> None:
     context = click.Context(ecos, info_name="ecos", terminal_width=100, **ecos.context_settings)
     listing = click.unstyle(ecos.get_help(context)).splitlines()
@@ -161,6 +162,7 @@ def test_slash_commands_match_golden_file() -> None:
     compare(comments=comment_lines())
 
 
+@pytest.mark.slow
 def test_stored_data_schemas_match_golden_file() -> None:
     """Of the log, only the choices: its golden files have one value of each."""
     lines = describe_type("snapshot", snapshot._VersionedState)
@@ -179,6 +181,7 @@ def test_wire_message_schemas_match_golden_file() -> None:
     compare(sent=(line for name, hint in (SENT | acts).items() for line in describe_type(name, hint)))
 
 
+@pytest.mark.slow
 def test_rpc_params_and_results_match_golden_file() -> None:
     lines = []
     for name, method in OPERATIONS.items():

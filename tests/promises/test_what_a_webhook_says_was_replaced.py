@@ -19,6 +19,8 @@ from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.harness import replace_webhook_body
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CROSSED = str(TEXTS[Language.ENGLISH].edits_crossed())
 Field = Callable[[str, list[str]], str | None]
 """What is told instead of the text that was replaced; the other texts are all that people wrote, oldest first."""

@@ -357,6 +357,7 @@ def lines() -> list[str]:
     return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
 
 
+@pytest.mark.slow
 async def test_commands_settings_and_formats_of_earlier_releases_still_exist(lines: list[str]) -> None:
     asked = [line for line in lines if not line.startswith(OF_A_BOT)]
 

@@ -1,5 +1,6 @@
 """While collaborators come and go, a private item is named exactly where all readers can read it."""
 
+import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -13,6 +14,8 @@ from tests.features.readers.account import (
     shows_other_repository_title,
 )
 from tests.replica.harness import ReplicaHarness
+
+pytestmark = pytest.mark.slow
 
 Move = tuple[str, str]
 """A person who joins or leaves a repository."""

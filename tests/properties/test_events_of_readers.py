@@ -29,6 +29,8 @@ from tests.properties.hidden_traffic_harness import (
 from tests.properties.who_may_know_harness import VisibleSetup
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 LINKING = tuple(text for text in OPENLY if "#" in text)
 openly = st.lists(doings(DOINGS, (29, 30, 7), LINKING), min_size=2, max_size=4).map(tuple)
 FREED = ((), says("Depends on #7"), does("close", 7))

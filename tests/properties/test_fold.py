@@ -3,6 +3,7 @@
 from dataclasses import replace
 from itertools import permutations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from immutables import Map
@@ -35,6 +36,8 @@ from tests.state.logs import (
     facts,
     random_logs,
 )
+
+pytestmark = pytest.mark.slow
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
 RITA = Provenance(UserId(2), "rita", Permission.READ)

@@ -45,6 +45,8 @@ from tests.properties.who_may_know_harness import VisibleSetup, disable_visibili
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 AT_ONCE, TOGETHER = 15_000, 60_000
 """Milliseconds after somebody did something in the open within which its consequences come, if nothing holds them
 back; and if a roll-up was written just before."""

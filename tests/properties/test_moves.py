@@ -17,6 +17,8 @@ from bot.state.fold import transfers
 from bot.vocabulary import IssueId, RepoName, Visibility
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 REPOS = ("Alder", "Birch", "Cedar")
 TITLES = ("ashen", "bronze", "copper", "dusky", "ebony", "fawn")
 """One of each item, so that a text tells whom it names; the first item of a repository is a master issue."""

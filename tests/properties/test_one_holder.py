@@ -29,6 +29,8 @@ from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 ITEMS = ("gerivdb/WAZAA#31", "gerivdb/WAZAA#32")
 WAZAA = parse_issue_name(ITEMS[0]).repo
 SEEDS = (0, 3, 307, 376)

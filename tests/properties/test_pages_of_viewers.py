@@ -64,6 +64,8 @@ from tests.replica.harness import build_seeded_store, build_test_policy, parse_i
 from tests.replica.virtual import SimulationSettings
 from tests.work.gate import STORY, GateHarness
 
+pytestmark = pytest.mark.slow
+
 SECRET = "Login forgets Geheimnis"
 LINK = re.compile(r'href="(?!/static|/sign-)([/?][^"]*)"')
 COMMENT = re.compile(r"(?<=issuecomment-)\d+|(?<=data-version=\")\w+")

@@ -39,6 +39,8 @@ from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness, find_operation
 from tests.properties.rights_of_agents_harness import ASKED, CASES, CHORE, PLAN, ROUNDS, PropertyViolated, World
 
+pytestmark = pytest.mark.slow
+
 SEEDS = range(len(CASES))
 """These find each planted bug, so they also find it in the shipped code."""
 
@@ -89,6 +91,7 @@ def compare_runs(seed: int) -> None:
         raise PropertyViolated(next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b))
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("seed", mark_long_except(range(8), 0, 1, 2))
 def test_issue_scoped_token_reveals_nothing_hidden_and_acts_only_on_its_issue(seed: int) -> None:
     compare_runs(seed)

@@ -18,6 +18,8 @@ from bot.record.payload import Decided
 from bot.vocabulary import CommentId, Instant
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
+pytestmark = pytest.mark.slow
+
 TARGETS = range(100, 106)
 MAY = {"anna", "tom"}
 PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")

@@ -1,9 +1,12 @@
 """Writing a generated section into an issue body keeps people's text, and changes no character of their code."""
 
+import pytest
 from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
 from bot.text.section import SectionContent, SectionPlacementError, find_section, set_section, strip_sections
+
+pytestmark = pytest.mark.slow
 
 NAME = "link-theory"
 WRITTEN = ("new", "## Theory\n\n- a\n  - b", "one\n\n```\ncode\n```", "| a |\n|---|\n| b |", "")

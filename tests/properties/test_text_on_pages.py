@@ -33,6 +33,8 @@ from tests.properties.all_pages import (
     to_json_path,
 )
 
+pytestmark = pytest.mark.slow
+
 MARK = "zq"
 """Each hostile text begins with it, and tries to make it an element, an attribute or the start of a URL."""
 HOSTILE = (

@@ -30,6 +30,8 @@ from tests.properties.who_may_know_harness import (
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 TURN = 60_000
 """Something is done in the open once a turn, and in hiding half a turn later: so both worlds keep step."""
 

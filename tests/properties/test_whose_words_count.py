@@ -35,6 +35,8 @@ from tests.properties.lattice import (
 )
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 GAP = 90_000
 """Between two steps: more than the second in which GitHub's times are equal, and the minute that a roll-up tells."""
 

@@ -35,6 +35,8 @@ from tests.features.claims.agent_rules_harness import LABEL, STRICT, harness_wit
 from tests.features.claims.harness import build_grant
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, PULL, CHORE = "WAZAA#29", "WAZAA#30", "WAZAA#31"
 OUTSIDER, MAINTAINER, BOT = "rita", "anna", "renobot"
 """The bot is a registered agent in WAZAA, and an outsider in FLUENCE."""

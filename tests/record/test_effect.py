@@ -28,6 +28,7 @@ BARE = replace(
 )
 
 
+@pytest.mark.slow
 @given(build_value_strategy(Decided))
 @settings(max_examples=40)
 def test_partially_decoded_decision_has_the_facts_and_actions_of_the_full_decision(decided: Decided) -> None:

@@ -10,6 +10,8 @@ from bot.orchestrator.inputs import text_parsing
 from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 
 def measured(harness: ReplicaHarness) -> float:
     """The metric of parked events."""

@@ -15,6 +15,8 @@ from tests.orchestrator.sync.missed_harness import comment_and_lose_webhook
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 MINUTE = 60_000
 PLAN = "WAZAA#29"
 RESTARTED = pytest.mark.parametrize("restarted", [True, False], ids=["restarted", "running"])

@@ -2,8 +2,12 @@
 
 from dataclasses import replace
 
+import pytest
+
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from tests.replica.harness import ReplicaHarness
+
+pytestmark = pytest.mark.slow
 
 PLAN = "WAZAA#29"
 

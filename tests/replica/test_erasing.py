@@ -23,6 +23,8 @@ from tests.replica.erasing_harness import list_stored_texts
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import FakeCrew, SimulationSettings, draft_without_steps
 
+pytestmark = pytest.mark.slow
+
 SHOP = RepoName("partner", "Shop")
 GOSSIP = "Depends on FLUENCE#20, as a little bird told me"
 

@@ -25,6 +25,8 @@ from tests.orchestrator.decide.commit_harness import count_uncommitted_decisions
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 
 def parked(harness: ReplicaHarness) -> list[str]:
     return [payload.reason for payload in harness.list_payloads() if isinstance(payload, Parked)]

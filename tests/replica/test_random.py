@@ -25,6 +25,8 @@ from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.random_harness import PEOPLE, PLACES, TEXTS
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 PLAN = "The plan of all.\n\n- [ ] Protocols (FLUENCE#20)\n- [x] A chore (#31)\n- [ ] The rest\n"
 OPENED = "The plan of all."
 DRAFTS = (

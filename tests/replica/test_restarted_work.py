@@ -14,6 +14,8 @@ from bot.record.entry import Proposal
 from bot.record.payload import Decided, Parked, Received
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 
 

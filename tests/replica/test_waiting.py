@@ -8,6 +8,8 @@ from bot.vocabulary import HOUR
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 MINUTE = 60_000
 
 

@@ -21,6 +21,8 @@ from tests.runner.attempts_harness import (
     run_with_lab_profile,
 )
 
+pytestmark = pytest.mark.slow
+
 
 @run_test_in_lab
 async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: Lab) -> None:

@@ -18,7 +18,7 @@ from bot.runner.git.fresh_checkout import BaseCommit
 from bot.vocabulary import RepoName
 from tests.runner.attempts_harness import run_runner_cli
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 long = pytest.mark.long
 API = RepoName("shop", "api")
 WORK = 'echo work >> "${ECOS_ITEM#*#}.txt"'
@@ -83,6 +83,7 @@ async def test_output_says_where_the_work_is_kept_after_an_outage(machine):
     assert "The work is kept in" in details[0]
 
 
+@pytest.mark.guard
 async def test_no_trial_task_starts_after_the_daily_attempt_limit_is_reached(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1

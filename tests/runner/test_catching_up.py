@@ -14,7 +14,7 @@ from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.git.workspace import Workspace
 from bot.vocabulary import RepoName
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 class Night:

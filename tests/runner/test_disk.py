@@ -19,7 +19,7 @@ from bot.system.tasks import cancel_and_wait
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, write_files
 from tests.runner.machine import open_machine
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 long = pytest.mark.long
 
 WORK = 'echo "$ECOS_ITEM" >> "issue-${ECOS_ITEM##*#}.txt"'

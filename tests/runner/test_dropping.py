@@ -34,7 +34,7 @@ from tests.runner.joining_harness import (
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.mornings.user import read_brief
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 API = RepoName("shop", "api")
 PLAN = "shop/api#3"

@@ -10,7 +10,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SET
 from bot.lab.runs.lab import PROFILE
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_idle_dry_run_names_only_the_missing_program(machine, monkeypatch):

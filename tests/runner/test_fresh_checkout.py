@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.git_hosting.push_rules import PushRules
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 IGNORED_HELPER = "echo helper > .gitignore; echo 1 > helper; echo 1 > work.txt"
 
@@ -26,6 +26,7 @@ async def test_tests_see_the_published_commit_and_its_checkout_is_removed(machin
     assert not (tmp_path / folder).parent.exists()
 
 
+@pytest.mark.guard
 async def test_work_that_passes_only_with_an_ignored_file_fails_if_the_base_passes(machine):
     test = "test ! -e work.txt || test -e helper"
 

@@ -39,6 +39,7 @@ async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer
         yield github, server
 
 
+@pytest.mark.slow
 async def test_write_is_repeated_no_sooner_than_retry_after() -> None:
     async with connect(Say(403, headers={"retry-after": "1"}), Say(201)) as (github, server):
         began = time.monotonic()

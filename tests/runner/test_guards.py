@@ -30,6 +30,7 @@ async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Run
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
 
 
+@pytest.mark.slow
 async def test_agent_that_asked_a_question_may_finish_and_report_its_cost(
     machine: RunnerMachine, tmp_path: Path
 ) -> None:
@@ -44,6 +45,7 @@ async def test_agent_that_asked_a_question_may_finish_and_report_its_cost(
     assert attempt.claim.dollars_spent == 0.5
 
 
+@pytest.mark.slow
 async def test_runner_says_that_an_unreported_cost_is_assumed(machine: RunnerMachine) -> None:
     await machine.run_once("echo done > table.txt", dollars=2)
     (ended,) = (event for event in machine.events if event.event == "ended")
@@ -80,6 +82,7 @@ async def test_bot_learns_at_once_that_the_agent_started_so_that_a_lost_runner_i
         await cancel_and_wait(running)
 
 
+@pytest.mark.slow
 async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_one(
     machine: RunnerMachine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -105,6 +108,7 @@ async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_
         await cancel_and_wait(running)
 
 
+@pytest.mark.slow
 async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_back(
     machine: RunnerMachine, tmp_path: Path
 ) -> None:
@@ -125,6 +129,7 @@ async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_
     assert endings == [AgentAttemptEnding.PULL_REQUEST]
 
 
+@pytest.mark.slow
 async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_ended(machine: RunnerMachine) -> None:
     lab = machine.lab
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
@@ -210,6 +215,7 @@ async def test_prompt_omits_a_blocker_in_a_repository_hidden_from_the_issues_rea
     assert "Hidden from" not in (tmp_path / "prompt").read_text("utf-8")
 
 
+@pytest.mark.slow
 async def test_issue_edit_during_the_tests_reaches_the_agent_before_the_push(
     machine: RunnerMachine, tmp_path: Path
 ) -> None:
@@ -238,6 +244,7 @@ async def test_issue_edit_during_the_tests_reaches_the_agent_before_the_push(
     assert "## The issue was edited" in prompt
 
 
+@pytest.mark.slow
 async def test_question_in_the_agents_summary_is_posted_on_the_issue(machine: RunnerMachine) -> None:
     said = "BEGIN SUMMARY\\\\n**QUESTION:** Already done: see $PWD/table.txt\\\\nEND SUMMARY"
     report = f'{{\\"type\\": \\"result\\", \\"result\\": \\"{said}\\"}}'
@@ -250,6 +257,7 @@ async def test_question_in_the_agents_summary_is_posted_on_the_issue(machine: Ru
     assert "Already done: see ./table" in question
 
 
+@pytest.mark.slow
 async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(machine: RunnerMachine) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)

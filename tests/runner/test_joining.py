@@ -96,6 +96,7 @@ async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_th
     assert delivery.commit == pull.branch.head
 
 
+@pytest.mark.slow
 async def test_agent_token_cannot_switch_a_plan_from_joint_to_separate_runs(machine):
     await plan_two_issues(machine)
     token = (await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))).token
@@ -124,6 +125,7 @@ def write_summary(text):
     return f'echo BEGIN SUMMARY; echo "{text}"; echo END SUMMARY'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("count", "slots"), [(3, 3), pytest.param(7, 3, marks=pytest.mark.long)])
 async def test_shared_changelog_costs_at_most_two_starts_for_each_issue(machine, count, slots):
     lab = machine.lab
@@ -171,6 +173,7 @@ async def test_stop_ends_both_the_wait_for_a_conflict_and_the_hold_on_the_branch
     assert endings == [AgentAttemptEnding.PULL_REQUEST] * 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("then", "endings"),
     [
@@ -207,6 +210,7 @@ async def test_reports_of_an_acp_agent_are_answered_and_reviewed_on_the_terminal
     assert decision["agent_decision"] == "The index is unique."
 
 
+@pytest.mark.slow
 async def test_kill_between_push_and_description_update_duplicates_no_commit_or_section(machine, monkeypatch):
     first, second = await plan_two_issues(machine)
     await finish(machine, await machine.claim_issue(OWN_FILE))
@@ -271,6 +275,7 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
 
+@pytest.mark.slow
 async def test_runner_that_loses_a_push_race_retests_on_the_newest_tip_of_the_plan_branch(machine, tmp_path):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
@@ -324,6 +329,7 @@ async def test_two_machines_that_push_one_after_the_other_keep_both_sections(mac
     assert get_pull(machine.lab, issues[0]).body.count("Closes #") == 3
 
 
+@pytest.mark.slow
 async def test_no_agent_starts_if_the_joint_pull_request_is_closed_right_after_the_claim(machine, monkeypatch):
     monkeypatch.setattr(interruptions, "find_closed_pull", lambda *_: None)  # The bot has not read it.
     await plan_two_issues(machine)
@@ -369,6 +375,7 @@ async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_f
     assert list_subjects(lab, page) == ["Show it", *repairs]
 
 
+@pytest.mark.slow
 async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_branch(machine):
     await plan_two_issues(machine)
     attempt = await machine.claim_issue(OWN_FILE)
@@ -388,6 +395,7 @@ async def prepare_joint(origin, number):
     return work
 
 
+@pytest.mark.slow
 async def test_commit_of_an_issue_has_only_its_work_although_the_base_moved(tmp_path):
     origin = FakeGitOrigin(tmp_path)
     first, second = await prepare_joint(origin, 1), await prepare_joint(origin, 2)
@@ -415,6 +423,7 @@ async def test_push_that_arrives_after_the_merge_is_repeated_on_a_new_plan_branc
     assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
 
 
+@pytest.mark.slow
 async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_just_closed(tmp_path):
     origin = FakeGitOrigin(tmp_path)
     await publish_workspace(await prepare_joint(origin, 1), {"first.txt": "1"})

@@ -36,6 +36,7 @@ async def morning(tmp_path):
         yield opened
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["squash", pytest.param("merge", marks=pytest.mark.long)])
 async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_runner(tmp_path, method):
     async with open_morning(tmp_path, merge_methods=(method,)) as morning:
@@ -85,6 +86,7 @@ async def test_harmless_commit_on_the_librarys_base_costs_one_test_for_each_pull
     assert morning.get_branch(LIBRARY_PULL).head == head
 
 
+@pytest.mark.slow
 async def test_of_two_pull_requests_that_conflict_in_meaning_only_one_is_merged(morning):
     for files in (RENAMED, CALL):
         await morning.open_by_hand(files, f"Part-Of: {PLAN}")
@@ -151,6 +153,7 @@ async def test_merge_that_turns_out_to_be_untestable_stops_and_a_new_request_cov
     assert reason in morning.lab.comments(pull)[-1]
 
 
+@pytest.mark.slow
 async def test_merge_waits_while_the_packages_cannot_be_installed(morning, tmp_path):
     pull = await morning.open_by_hand(CALL)
     installer = tmp_path / "npm"
@@ -250,6 +253,7 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
         await morning.check_fresh_clone("web")
 
 
+@pytest.mark.slow
 async def test_up_withdraws_its_offer_for_a_profile_that_is_gone(morning):
     pull = await morning.open_by_hand(CALL)
     bot = morning.machine.parts.bot

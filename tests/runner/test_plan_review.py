@@ -13,7 +13,7 @@ from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 PLAN = "shop/api#2"
 _REVIEWER = """prompt=$(cat); answer=$(echo "$prompt" | grep -o 'ecos-answer[-0-9a-f]*.json' | head -1)

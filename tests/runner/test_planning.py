@@ -22,7 +22,7 @@ from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 BY_AGENT = "Written by the agent `scripted`"
 FELL_BACK = "fell back to the plan's outline"
@@ -34,6 +34,7 @@ async def planner(tmp_path):
         yield opened
 
 
+@pytest.mark.guard
 async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
     text = f"{PLAN_TEXT}\nLook at shop/vault and shop/hidden.\n<!-- marmalade -->"
     async with open_planner(tmp_path, text) as planner:
@@ -69,6 +70,7 @@ async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
         assert not planner.machine.parts.folder.get_reading_files(PROFILE).scratch.exists()
 
 
+@pytest.mark.guard
 async def test_no_agent_starts_for_an_outsiders_plan_or_for_a_comment_that_names_it(planner):
     lab = planner.lab
     plan = lab.open("web", "Cards", PLAN_TEXT, by="stranger")

@@ -20,7 +20,7 @@ from bot.vocabulary import RepoName
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import RunnerMachine, open_machine
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 API = RepoName("shop", "api")
 TABLE = "shop/api#1"

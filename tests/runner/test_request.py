@@ -13,7 +13,7 @@ from bot.vocabulary import Permission
 from tests.runner import machine as machines
 from tests.runner.request_harness import FakeTerminalInput
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture(autouse=True)

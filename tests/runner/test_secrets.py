@@ -68,6 +68,7 @@ async def test_a_careless_agent_leaves_no_secret_in_ledger_logs_or_comments(tmp_
     assert "madeup" not in shown
 
 
+@pytest.mark.slow
 @pytest.mark.anyio
 async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_path: Path) -> None:
     values = [f"{LONG}{number}" for number in range(6)]
@@ -122,6 +123,7 @@ def test_cli_error_redaction_masks_an_npm_token_by_its_pattern() -> None:
     assert "q7Zr" not in SecretRedactor(())("npm_" + "q7Zr" * 9)
 
 
+@pytest.mark.slow
 @pytest.mark.anyio
 async def test_an_error_that_quotes_a_secret_is_masked_in_event_and_log(tmp_path: Path) -> None:
     async with run_lab(tmp_path) as lab:

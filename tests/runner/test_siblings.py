@@ -23,6 +23,7 @@ from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.slow
 async def test_private_sibling_copy_is_removed_when_the_working_repository_becomes_public(tmp_path):
     async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY)) as machine:
         lab, seen = machine.lab, tmp_path / "seen"
@@ -69,6 +70,7 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
     assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
 
 
+@pytest.mark.slow
 async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operation(machine, monkeypatch):
     machine.configure(siblings=("shop/web",))
     unknown = structs.replace(SIBLINGS, name="runs.unknown")
@@ -82,6 +84,7 @@ async def copy_own_repository(origin):
     return Copy("api", clone, await clone.fetch_tip(remote, "ecos/plan-deleted"))
 
 
+@pytest.mark.slow
 async def test_modified_sibling_copy_is_restored_and_has_no_git_directory(tmp_path):
     origin = FakeGitOrigin(tmp_path)
     work, copy = await origin.open_prepared_workspace(), await copy_own_repository(origin)
@@ -98,6 +101,7 @@ async def test_modified_sibling_copy_is_restored_and_has_no_git_directory(tmp_pa
     assert not folder.parent.exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "needs_setup"),
     [({"built/added.js": ""}, False), ({"built/main.js": "changed"}, True), ({"built/main.js": None}, True)],
@@ -132,6 +136,7 @@ def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_pat
         assert b"not a git repository" in ran.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_siblings", mark_long_except([False, True], True))
 async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished_work(tmp_path, has_siblings):
     origin = FakeGitOrigin(tmp_path)

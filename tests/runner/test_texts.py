@@ -147,6 +147,7 @@ def test_description_and_comment_of_interrupted_work_start_with_a_warning(langua
         assert word not in write(job(language=language), Report(profile="a"))
 
 
+@pytest.mark.slow
 def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() -> None:
     lines = ["word " * 100] * 200
     report = Report(profile="a", summary="a\n" * 70_000, tests=lines, ignored=lines)

@@ -10,7 +10,7 @@ from bot.lab.runs.lab import shop
 from bot.vocabulary import IssueId, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 NUMBERS = "".join(f"{number}\n" for number in range(1, 20_001))
 
 

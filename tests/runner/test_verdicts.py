@@ -14,7 +14,7 @@ from bot.vocabulary import RepoName
 from tests.runner.joining_harness import get_pull, plan_together
 from tests.runner.machine import open_machine
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.mark.long

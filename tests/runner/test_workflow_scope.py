@@ -10,6 +10,8 @@ from bot.lab.sandbox import acts
 from tests.lab.runs.git_harness import API
 from tests.runner.publishing.stage import serve_command
 
+pytestmark = pytest.mark.slow
+
 WORKFLOW = ".github/workflows/tests.yml"
 
 

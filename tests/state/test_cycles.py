@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from itertools import pairwise
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -37,6 +38,7 @@ def on_a_cycle(edges: Edges) -> set[IssueId]:
     return {node for node in NODES if node in reachable(edges[node], edges)}
 
 
+@pytest.mark.slow
 @given(graphs())
 def test_reported_cycles_are_valid_paths_and_cover_exactly_the_nodes_on_cycles(edges: Edges) -> None:
     found = list(find_cycles(NODES, edges.__getitem__))
@@ -49,6 +51,7 @@ def test_reported_cycles_are_valid_paths_and_cover_exactly_the_nodes_on_cycles(e
     assert shown == on_a_cycle(edges)
 
 
+@pytest.mark.slow
 @given(graphs(), st.sampled_from(NODES))
 def test_cycles_unreachable_from_start_node_are_not_reported(edges: Edges, start: IssueId) -> None:
     found = find_cycles([start], edges.__getitem__)

@@ -27,6 +27,7 @@ from tests.state.logs import ITEMS, KEYS, START, TEXTS, LogBuilder, facts, rando
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
 
 
+@pytest.mark.slow
 @given(random_logs(), st.sets(st.sampled_from(ITEMS)))
 def test_state_slice_contains_only_requested_items(log: LogBuilder, items: set[object]) -> None:
     wanted = [keys.make_item_key(item) for item in ITEMS if item in items]
@@ -40,6 +41,7 @@ def test_state_slice_contains_only_requested_items(log: LogBuilder, items: set[o
     assert not [*part.waiting_causes, *part.outbox]
 
 
+@pytest.mark.slow
 @given(random_logs(), st.sets(st.sampled_from(KEYS)))
 def test_state_slice_keeps_versions_of_requested_keys(log: LogBuilder, wanted: set[str]) -> None:
     read = list_key_versions(log.state, wanted)
@@ -48,6 +50,7 @@ def test_state_slice_keeps_versions_of_requested_keys(log: LogBuilder, wanted: s
     assert read == list_key_versions(build_slice(log.state, wanted), wanted)
 
 
+@pytest.mark.slow
 @given(random_logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
 def test_folding_facts_on_slice_matches_folding_on_full_state(
     log: LogBuilder, items: set[IssueId], found: list[Fact]
@@ -65,6 +68,7 @@ def test_folding_facts_on_slice_matches_folding_on_full_state(
     assert build_slice(part, wanted) == build_slice(whole, wanted)
 
 
+@pytest.mark.slow
 @given(random_logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
 def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
     log: LogBuilder, items: set[IssueId], found: list[Fact]

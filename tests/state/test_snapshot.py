@@ -64,6 +64,7 @@ def test_golden_log_covers_foldable_payload_types_and_all_core_fact_types() -> N
     assert core <= found
 
 
+@pytest.mark.slow
 @given(random_logs())
 def test_state_round_trips_through_snapshot(log: LogBuilder) -> None:
     again = snapshot.deserialize_state(snapshot.serialize_state(log.state))
@@ -72,6 +73,7 @@ def test_state_round_trips_through_snapshot(log: LogBuilder) -> None:
     assert snapshot.serialize_state(again) == snapshot.serialize_state(log.state)
 
 
+@pytest.mark.slow
 @given(random_logs(), st.randoms(use_true_random=False))
 def test_snapshot_bytes_do_not_depend_on_insertion_order(log: LogBuilder, dice: Random) -> None:
     def regrown(table: Map[object, object]) -> Map[object, object]:
@@ -88,6 +90,7 @@ def test_snapshot_bytes_do_not_depend_on_insertion_order(log: LogBuilder, dice: 
     assert snapshot.serialize_state(twin) == snapshot.serialize_state(log.state)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", mark_long_except(["0", "1", "20261123"], "1"))
 def test_state_hash_is_independent_of_hash_seed_time_zone_and_locale(seed: str) -> None:
     alien = {**os.environ, "PYTHONHASHSEED": seed, "TZ": "Asia/Kolkata", "LANG": "tr_TR", "COLUMNS": "20"}

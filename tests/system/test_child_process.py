@@ -61,6 +61,7 @@ async def death_of(grandchild: int) -> None:
         await asyncio.sleep(0.01)
 
 
+@pytest.mark.slow
 async def test_child_process_receives_arguments_environment_folder_and_stdin(tmp_path: Path) -> None:
     script = 'read line; echo "$1|$2|$NAME|$HOME|$(pwd -P)|$line"; echo oops >&2; exit 3'
     command = "/bin/sh", "-c", script, "sh", "$NAME; *", 7
@@ -75,6 +76,7 @@ async def test_child_process_receives_arguments_environment_folder_and_stdin(tmp
     process.write(b"too late")
 
 
+@pytest.mark.slow
 async def test_child_process_writes_output_to_files_and_inherits_descriptors(tmp_path: Path) -> None:
     with (tmp_path / "log").open("wb") as log, (tmp_path / "more").open("wb") as more:
         script = f"echo out; echo err >&2; echo more > /proc/self/fd/{more.fileno()}"
@@ -85,11 +87,13 @@ async def test_child_process_writes_output_to_files_and_inherits_descriptors(tmp
     assert [(tmp_path / name).read_text() for name in ("log", "more")] == ["out\nerr\n", "more\n"]
 
 
+@pytest.mark.slow
 async def test_starting_missing_program_raises_file_not_found(tmp_path: Path) -> None:
     with pytest.raises(FileNotFoundError):
         await ChildProcess([tmp_path / "missing"]).start()
 
 
+@pytest.mark.slow
 async def test_child_process_gets_own_process_group_in_same_session() -> None:
     process = await shell("read line")
 
@@ -99,6 +103,7 @@ async def test_child_process_gets_own_process_group_in_same_session() -> None:
     await process.stop()
 
 
+@pytest.mark.slow
 async def test_stop_sends_sigterm_and_lets_child_exit_gracefully() -> None:
     process = await shell("trap 'exit 5' TERM; echo ready; while :; do sleep 0.05; done")
     await process.stdout.readline()
@@ -108,6 +113,7 @@ async def test_stop_sends_sigterm_and_lets_child_exit_gracefully() -> None:
     assert (process.returncode, state(process.pid)) == (5, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("grace", [0, 0.05])
 async def test_process_that_ignores_sigterm_is_killed_with_its_children(grace: float) -> None:
     process = await shell(DEAF)
@@ -127,6 +133,7 @@ async def test_grandchildren_are_killed_when_child_process_exits() -> None:
     await process.stop()
 
 
+@pytest.mark.slow
 async def test_full_pipes_do_not_block_stopping_child_process() -> None:
     process = await shell("yes")
     process.write(bytes(5_000_000))
@@ -138,6 +145,7 @@ async def test_full_pipes_do_not_block_stopping_child_process() -> None:
     assert len(await process.stdout.read()) < 2_000_000, "it has to wait for its reader"
 
 
+@pytest.mark.slow
 async def test_cancelling_stop_kills_process_and_propagates_cancellation() -> None:
     process = await shell(DEAF)
     grandchild = int(await process.stdout.readline())

@@ -62,6 +62,7 @@ def wait_until_closed(line: socket.socket) -> None:
         assert line.recv(1) == b""
 
 
+@pytest.mark.slow
 def test_agent_receives_prompt_and_arguments_verbatim(tmp_path: Path) -> None:
     script = "import json, sys; open('seen', 'w').write(json.dumps([sys.stdin.buffer.read().decode(), sys.argv[1:]]))"
     words = ["a b", '"', "&", "%PATH%", "$HOME", "", "end\\"]
@@ -73,6 +74,7 @@ def test_agent_receives_prompt_and_arguments_verbatim(tmp_path: Path) -> None:
     assert seen == [PROMPT, [*words, str(job.workspace)]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["stopped", "exits"])
 def test_daemon_spawned_by_agent_is_killed_when_agent_ends(tmp_path: Path, how: str) -> None:
     async def connection(server: socket.socket) -> socket.socket:
@@ -91,6 +93,7 @@ def test_daemon_spawned_by_agent_is_killed_when_agent_ends(tmp_path: Path, how: 
         wait_until_closed(run(connection(server)))
 
 
+@pytest.mark.slow
 def test_daemon_spawned_by_agent_ends_when_runner_is_killed(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         agent = sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1])
@@ -108,6 +111,7 @@ def test_acp_agent_exits_after_finishing_its_turn(tmp_path: Path) -> None:
     assert run(run_agent(job, PROMPT, ProgramProgress())).kind == "exited"
 
 
+@pytest.mark.slow
 def test_agent_command_resolves_to_script_on_path_and_not_to_script_in_workspace(tmp_path: Path) -> None:
     """On Windows, npm installs each program as a batch file."""
     (tools := tmp_path / "my tools").mkdir()

@@ -14,6 +14,8 @@ from bot.lab.sandbox.shapes.pull import branch_of
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import RepoName
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = "[user]\nname = Zoé\nemail = zoe@example.org\n[core]\nautocrlf = true\n"
 WORK = {"list.txt": "a\r\nB\r\n", "docs/mes idées.md": "計画\r\n", "__pycache__/list.pyc": "cache"}
 

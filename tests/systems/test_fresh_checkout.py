@@ -14,6 +14,8 @@ from bot.lab.sandbox import acts
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import RepoName
 
+pytestmark = pytest.mark.slow
+
 # The clone leaves git's read-only files behind, which Windows does not delete as it deletes others.
 TEST = """
 import pathlib, subprocess, sys

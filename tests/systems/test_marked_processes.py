@@ -13,6 +13,8 @@ if sys.platform != "linux":
 
 from bot.system.keeper import MARK_VARIABLE, kill_marked_processes
 
+pytestmark = pytest.mark.slow
+
 
 @contextmanager
 def start_marked(command, mark):

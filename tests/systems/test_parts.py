@@ -31,6 +31,7 @@ sys.stdin.read()
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["killed", "asked", "exits"])
 def test_grandchild_process_ends_when_child_process_ends(how: str) -> None:
     """The pipe ends only when the grandchild, which holds it too, is gone."""
@@ -52,6 +53,7 @@ def test_grandchild_process_ends_when_child_process_ends(how: str) -> None:
         assert runner.run(rest_of_output()) == b""
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:unclosed <socket")  # asyncio on Windows, if it cannot accept
 def test_server_keeps_accepting_after_clients_reset_connections() -> None:
     async def answer(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

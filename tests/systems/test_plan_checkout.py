@@ -51,6 +51,7 @@ async def check_out_with_set_up(home: Path) -> None:
         assert code == 0, output
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
 def test_clone_in_an_unusual_folder_is_set_up_and_stays_clean(tmp_path):
     register_features()

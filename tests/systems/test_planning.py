@@ -60,6 +60,7 @@ async def check_planning(folder: Path) -> None:
     assert not await asyncio.to_thread(Path(workspace).exists)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
 def test_planner_gets_checkouts_without_credentials_which_are_deleted_afterwards(tmp_path: Path) -> None:
     register_features()

@@ -12,6 +12,8 @@ from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.system.event_loop import new_event_loop
 
+pytestmark = pytest.mark.slow
+
 AGENT = r"""
 import json, re, sys, time
 from pathlib import Path

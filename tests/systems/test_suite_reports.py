@@ -34,6 +34,7 @@ def job(tmp_path):
     return replace(job, environment=dict(os.environ))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("words", [(*PYTEST, "-x"), pytest.param(BEHIND_SCRIPT, marks=pytest.mark.long)])
 async def test_pytest_names_all_tests_without_secrets_and_leaves_no_report(job, words):
     (job.workspace / "api" / "test_b.py").write_text("import missing")
@@ -81,6 +82,7 @@ def test_options_for_pytest_continue_those_of_the_command(job):
     assert job.build_environment(agent=False)["PYTEST_ADDOPTS"].startswith("-x --continue-on-collection-errors")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["none", "cut", "huge", "folder", "link", "pipe"])
 def test_only_a_whole_regular_file_is_a_report(job, fault):
     if fault in ("link", "pipe") and not hasattr(os, "mkfifo"):

@@ -9,6 +9,8 @@ from tests.data_folders import OWN_DATA
 from tests.text.judge import GRAMMAR, LABELLED_FOLDER, LabelledText, count_typed_links, load_labelled_texts
 from tests.text.statements import find_links
 
+pytestmark = pytest.mark.slow
+
 STORY = OWN_DATA / "labelled-texts.yml"
 TEXTS = [text for path in sorted(LABELLED_FOLDER.glob("*.yaml")) for text in load_labelled_texts(path)]
 

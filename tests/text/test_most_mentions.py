@@ -32,6 +32,7 @@ def test_mention_upper_bound_ignores_headings_colours_and_unrelated_urls() -> No
     assert count_possible_mentions("# Plan\n#fff, #0, a-1, https://example.org/v/1, @anna & /ecos help") == 0
 
 
+@pytest.mark.slow
 @settings(max_examples=10 * settings().max_examples)
 @given(st.lists(st.sampled_from(PIECES + ADDRESSES), max_size=10).map("".join))
 def test_parsed_mentions_never_exceed_mention_upper_bound(text: str) -> None:

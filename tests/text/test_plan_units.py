@@ -115,10 +115,12 @@ def test_small_change_beside_the_tasks_goes_with_the_nearest():
     assert find_units(f"## Setup\nCreate the package.\n{TWO_TASKS}").units[0].attached == {1, 2}
 
 
+@pytest.mark.slow
 def test_steps_are_found_beyond_the_limits_of_the_parser():
     assert len(read_order(f"## Steps\n1. Lend\n{PROSE * 100}2. Fine")) == 2
 
 
+@pytest.mark.slow
 def test_task_is_found_beyond_the_limits_of_the_parser():
     assert read_order(f"## Task 1\n{PROSE * 100}## Task 2") == {"Task 1": [], "Task 2": [1]}
 

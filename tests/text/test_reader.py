@@ -75,6 +75,7 @@ def test_overlong_text_is_parsed_up_to_last_complete_line_within_limit() -> None
     assert parse_markdown("x" * 70_000).read_to == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "lines"),
     [

@@ -46,6 +46,7 @@ def marked(content: str) -> str:
     return set_section(None, NAME, content)
 
 
+@pytest.mark.slow
 @given(bodies, contents)
 def test_adding_and_removing_section_preserves_user_text(body: str, content: str) -> None:
     assume(strip_sections(body) == body)  # two lone markers may come together
@@ -56,6 +57,7 @@ def test_adding_and_removing_section_preserves_user_text(body: str, content: str
     assert set_section(both, NAME, None) == body
 
 
+@pytest.mark.slow
 @given(bodies, contents, contents, bodies)
 def test_replacing_section_preserves_user_text_and_is_idempotent(body: str, old: str, new: str, rest: str) -> None:
     before = set_section(body, NAME, old)
@@ -71,6 +73,7 @@ def test_replacing_section_preserves_user_text_and_is_idempotent(body: str, old:
     assert set_section(after, NAME, new) == after
 
 
+@pytest.mark.slow
 @given(bodies, contents)
 def test_section_renders_as_markdown_in_any_issue_body(body: str, content: str) -> None:
     both = set_section(body, NAME, f"**shown** {content}")
@@ -205,6 +208,7 @@ def test_section_is_not_written_to_body_with_too_many_markers_or_lines() -> None
             set_section(body, NAME, "new")
 
 
+@pytest.mark.slow
 @given(bodies, contents, st.data())
 def test_section_update_loses_no_user_text_after_random_line_edits(
     body: str, content: str, data: st.DataObject

@@ -85,6 +85,7 @@ def list_cases(kit, names):
     return [pytest.param(kit, name, marks=() if (kit, name) == (UvKit, "git") else long) for name in names]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("projects", "name"),
     list_cases(UvKit, (*FOR_BOTH, *FOR_UV, "index", "extra-index")) + list_cases(PipKit, FOR_BOTH),

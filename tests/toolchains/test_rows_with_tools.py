@@ -10,6 +10,8 @@ from tests.toolchains.kits.pnpm import PnpmGitKit, PnpmKit
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.rows_harness import Workbench
 
+pytestmark = pytest.mark.slow
+
 QUICK_KITS = [SubmoduleKit]
 LONG_KITS = [NpmKit, NpmGitKit, PnpmKit, PnpmGitKit, GoKit, GoCommitKit, CargoKit, CargoGitKit]
 

@@ -19,6 +19,8 @@ from tests.lab.sandbox.client import Client
 from tests.replica.harness import parse_issue_name
 from tests.work.gate import GateHarness
 
+pytestmark = pytest.mark.slow
+
 DONE = ("#31", "FLUENCE#20", "https://github.com/gerivdb/FLUENCE/issues/20", "far/lib#1")
 OPEN = ("#30", "DevTools#162", "eco#236", "partner/Shop#5", "far/lib#2")
 DROPPED = ("Extension#1", "far/lib#3")
@@ -102,6 +104,7 @@ def test_check_summary_is_same_for_private_and_nonexistent_repository() -> None:
         assert first.replace(hidden, missing) == second
 
 
+@pytest.mark.guard
 def test_dependency_comment_by_pull_request_author_fails_gate_but_other_outsiders_do_not() -> None:
     gate = GateHarness()
     pull = gate.pull(by="stranger", fork=True)
@@ -121,6 +124,7 @@ def test_dependency_beyond_parse_limit_is_reported_in_check_summary() -> None:
     assert "too long to be read" in gate.summary(gate.pull(f"{log}\nDepends-On: #31"))
 
 
+@pytest.mark.guard
 def test_guessed_dependency_is_suggested_and_fails_gate_only_after_confirmation() -> None:
     gate = GateHarness()
     pull = gate.pull("This needs the new format from #31.")
@@ -156,6 +160,7 @@ def test_reference_in_comment_becomes_link_when_target_issue_is_opened_later() -
     assert ("WAZAA#31", "depends-on", "FLUENCE#21") in gate.list_links()
 
 
+@pytest.mark.guard
 def test_gate_ignores_dependency_on_issue_the_merge_closes_unless_linked_by_command() -> None:
     gate = GateHarness()
     gate.pull(head="lower")
@@ -169,6 +174,7 @@ def test_gate_ignores_dependency_on_issue_the_merge_closes_unless_linked_by_comm
     assert not gate.passes(pull)
 
 
+@pytest.mark.guard
 def test_release_notes_in_bot_pull_request_neither_fail_gate_nor_close_issues() -> None:
     gate = GateHarness(close_issues=True)
     notes = "<details><summary>left-pad</summary>\n\n- Fixes FLUENCE#20\n- Depends on #20 and #4711\n\n</details>\n\n"
@@ -186,6 +192,7 @@ def test_status_command_reports_line_of_unresolved_blocker() -> None:
     assert "The blocker is named in line 1" in gate.list_reply_texts(issue)[-1]
 
 
+@pytest.mark.guard
 def test_prerequisite_from_plan_entry_can_be_unlinked_when_no_gate_depends_on_it() -> None:
     gate = GateHarness()
     gate.edit_body("anna", "WAZAA#29", "- [ ] #31 (requires FLUENCE#20)")

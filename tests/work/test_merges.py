@@ -2,10 +2,14 @@
 merge closes.
 """
 
+import pytest
+
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from tests.replica.harness import parse_issue_name
 from tests.work.gate import GateHarness
+
+pytestmark = pytest.mark.slow
 
 
 def test_dependency_on_stacked_pull_request_is_met_once_stack_reaches_default_branch() -> None:
@@ -72,6 +76,7 @@ def test_merge_closes_issues_named_in_description_at_merge_time_except_plans() -
     assert [pull.replace("#", "\\#") in comment for comment in gate.list_reply_texts("FLUENCE#20")] == [True]
 
 
+@pytest.mark.guard
 def test_closing_issue_on_merge_needs_mergers_rights_and_hides_private_pull_request() -> None:
     gate = GateHarness(close_issues=True)
     gate.merge(gate.pull("Closes FLUENCE#20"), by="renobot")

@@ -30,6 +30,8 @@ from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")
 AGENT = Agent("ada", tuple(RepoName("gerivdb", name) for name in PUBLIC))

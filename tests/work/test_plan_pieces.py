@@ -11,6 +11,8 @@ from bot.record.message import StatusShown
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 
+pytestmark = pytest.mark.slow
+
 
 def test_checkbox_and_sub_issue_with_matching_title_count_once_until_title_changes():
     text = "- [ ] Store the gift cards\n- [ ] Sell gift cards"

@@ -10,6 +10,8 @@ from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PULL = "Part of gerivdb/WAZAA#29\n\nCloses gerivdb/Vault#7"
 
 

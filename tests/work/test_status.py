@@ -15,6 +15,8 @@ from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, CHORE, PULL, FLUENCE, TOOLS = "WAZAA#29", "WAZAA#31", "WAZAA#30", "FLUENCE#20", "DevTools#162"
 
 

@@ -1,5 +1,7 @@
 """Checkboxes that match none of a plan's sub-issues are shown apart, and keep the plan open."""
 
+import pytest
+
 from bot.lab.sandbox import acts
 from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
@@ -7,6 +9,8 @@ from tests.features.split.split_harness import SplitHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, STORE, PlanHarness
+
+pytestmark = pytest.mark.slow
 
 TEXT = "- [ ] Store the gift cards\n- [x] Choose a printer\n- [ ] Add a banner to the shop"
 PAGE = "/masters/gerivdb/WAZAA/29"

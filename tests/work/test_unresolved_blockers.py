@@ -16,6 +16,8 @@ from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, parse_issue_name
 from tests.work.gate import GateHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN = "WAZAA#29"
 CHORE = "WAZAA#31"
 

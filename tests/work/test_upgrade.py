@@ -14,6 +14,8 @@ from bot.text.plan import topics
 from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN = "## Phase 1\n- [ ] #31\n- [ ] FLUENCE#20 (after #31)\n- [x] Think"
 
 

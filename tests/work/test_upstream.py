@@ -1,11 +1,15 @@
 """Dependencies in public repositories of other owners."""
 
+import pytest
+
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import upstream
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.work.gate import GateHarness
+
+pytestmark = pytest.mark.slow
 
 
 def asked(gate: GateHarness) -> list[Requested]:

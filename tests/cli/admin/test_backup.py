@@ -4,6 +4,7 @@ from contextlib import closing
 from pathlib import Path
 
 import apsw
+import pytest
 
 from bot.cli.orchestrate.folder import create_group
 from bot.config.folder import get_own_writes_path, get_sessions_path
@@ -14,6 +15,7 @@ from bot.system.private_files import write_private_file
 from tests.cli.conftest import Ecos
 
 
+@pytest.mark.slow
 def test_backup_refuses_to_overwrite_existing_file(ecos: Ecos, tmp_path: Path) -> None:
     (tmp_path / "old").write_text("precious")
     refused = ecos("log", "backup", str(tmp_path / "old"))
@@ -53,6 +55,7 @@ def test_backup_copies_damaged_ledger_and_reports_the_damage(ecos: Ecos, folder:
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
 
 
+@pytest.mark.slow
 def test_sessions_survive_move_into_group_backup_and_restore(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
     with closing(EditStore(get_sessions_path(folder))) as store:
         store.append_edits("0a", "a", [b"words"])

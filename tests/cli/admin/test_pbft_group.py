@@ -27,6 +27,8 @@ from tests.cli.living import build_bot_environment
 from tests.cluster.group.bots import find_free_address
 from tests.end_to_end.admin.orchestrate_harness import get_refusal_line
 
+pytestmark = pytest.mark.slow
+
 Captured = pytest.CaptureFixture[str]
 PBFT = "--consensus-algorithm pbft"
 FOUR = "a=a.invalid:1 b=b.invalid:1 c=c.invalid:1 d=d.invalid:1"

@@ -21,7 +21,7 @@ from tests.cli.admin.proofs_of_lies_harness import store_conflicting_votes
 from tests.cli.living import LONG_TIMEOUTS, open_live_sandbox
 from tests.cluster.group.bots import find_free_address
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 def verify(shown: str, public_key: bytes) -> None:

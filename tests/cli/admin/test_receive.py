@@ -86,6 +86,7 @@ def test_dry_run_with_invalid_json_payload_exits_1(ecos: Ecos, tmp_path: Path) -
     assert "ecos would answer 400: the body is not JSON in UTF-8 (line 1: Expecting ','" in told.err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("save", EQUIVALENT_ENCODINGS.values(), ids=EQUIVALENT_ENCODINGS)
 def test_dry_run_output_is_independent_of_payload_encoding_and_line_endings(
     ecos: Ecos, payload: str, tmp_path: Path, save: TextEncoder

@@ -50,6 +50,7 @@ def read_only(folder: Path) -> Iterator[Path]:
             Path(kept).chmod(0o755)
 
 
+@pytest.mark.slow
 def test_reading_commands_work_on_read_only_data_folder(ecos: Ecos, folder: Path) -> None:
     assert {file.name for file in folder.glob("ledger.sqlite*")} <= {"ledger.sqlite", LOCK}
     with read_only(folder) as copy:

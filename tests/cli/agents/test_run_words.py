@@ -37,6 +37,7 @@ def test_run_status_uses_the_words_of_the_comment(exact_ending, repairs, words):
     assert _describe_run_state(row) == words
 
 
+@pytest.mark.slow
 def test_run_status_flags_a_reached_daily_limit_until_the_next_day():
     harness = RunHarness()
     harness.limit(daily_attempts=1)

@@ -17,7 +17,7 @@ from bot.replica_lifecycle import Running
 from tests.cli.conftest import Output
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 Typed = Callable[..., Awaitable[Output]]
 
 

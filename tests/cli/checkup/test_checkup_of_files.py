@@ -8,6 +8,8 @@ import pytest
 
 from tests.cli.conftest import Ecos
 
+pytestmark = pytest.mark.slow
+
 LEDGER = "ledger.sqlite"
 
 

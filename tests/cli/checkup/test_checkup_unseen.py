@@ -34,6 +34,7 @@ def passed(out: str) -> set[str]:
     return {*re.findall(r"(?m)^ok +([^:]+):", out)}
 
 
+@pytest.mark.slow
 def test_doctor_lists_problems_first_and_summarizes_passed_checks(ecos: Ecos) -> None:
     short, whole = (ecos("doctor", *more, **NO_CREW) for more in ((), ("--all",)))
     *problems, last = short.out.splitlines()
@@ -45,6 +46,7 @@ def test_doctor_lists_problems_first_and_summarizes_passed_checks(ecos: Ecos) ->
     assert short.code == whole.code == 1
 
 
+@pytest.mark.slow
 def test_doctor_does_not_pass_github_checks_without_running_bot(ecos: Ecos, tmp_path: Path) -> None:
     (policy := tmp_path / "ecosystem.yml").write_text("owners: [gerivdb]")
     found = passed(ecos("doctor", "--all", ECOS_ECOSYSTEM=str(policy), **NO_CREW).out)
@@ -53,6 +55,7 @@ def test_doctor_does_not_pass_github_checks_without_running_bot(ecos: Ecos, tmp_
     assert not found & {"deliveries", "service", "owner gerivdb"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("place", [get_ledger_path, get_settings_path])
 def test_doctor_does_not_pass_checks_that_need_unreadable_ledger_or_settings(
     ecos: Ecos, folder: Path, place: Any

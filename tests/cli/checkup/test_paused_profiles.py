@@ -1,7 +1,11 @@
 """``ecos doctor`` names the profiles that are paused."""
 
+import pytest
+
 from bot.features.runs import arguments as runs
 from tests.features.runs.run_harness import PROFILE, RunHarness
+
+pytestmark = pytest.mark.slow
 
 
 def test_doctor_warns_of_a_paused_profile_until_it_is_resumed(ecos, monkeypatch):

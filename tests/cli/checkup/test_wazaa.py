@@ -83,6 +83,7 @@ def test_architecture_validation_reports_expected_findings_for_each_configuratio
     assert not Path(".ecos").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "code", "said"),
     [

@@ -19,7 +19,7 @@ from bot.vocabulary import DAY, RepoName
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cluster.group.bots import open_bot_group
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 Capture = pytest.CaptureFixture[str]
 FLUENCE = RepoName("gerivdb", "FLUENCE")
 

@@ -2,9 +2,13 @@
 
 from dataclasses import replace
 
+import pytest
+
 from bot.cli.lab import sandbox
 from bot.lab.sandbox.stories.story import parse_story
 from bot.vocabulary import DAY, Instant
+
+pytestmark = pytest.mark.slow
 
 TODAY = Instant(30_000 * DAY)
 STORY = """

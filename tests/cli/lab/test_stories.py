@@ -7,6 +7,8 @@ import pytest
 from tests.cli.played import play_story_file
 from tests.data_folders import OWN_DATA
 
+pytestmark = pytest.mark.slow
+
 STORIES = sorted(OWN_DATA.glob("stories/*.yml"))
 LONGER = (
     "adopt-cannot-be-undone",

@@ -17,6 +17,8 @@ from tests.features.merging.merging_harness import start_waiting
 from tests.features.runs.joint_harness import WEB, JointHarness
 from tests.features.runs.run_harness import PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def ask_question(harness):
     job = harness.job()

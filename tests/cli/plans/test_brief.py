@@ -12,6 +12,8 @@ from tests.features.awareness.digest_harness import add_stalled_dependency
 from tests.features.awareness.team import Team
 from tests.features.runs.run_harness import PROFILE, RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def test_brief_lists_items_needing_attention_as_of_last_log_entry(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
     assert ecos("brief").out == "Nothing needs a person.\n"

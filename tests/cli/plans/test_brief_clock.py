@@ -13,6 +13,8 @@ from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import build_seeded_store
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("elapsed", "is_reported"), [(0, False), (MINUTE, True)])
 def test_issue_that_stays_open_after_its_merge_is_reported_once_github_had_time_to_close_it(

@@ -3,8 +3,12 @@
 import json
 from contextlib import nullcontext
 
+import pytest
+
 from bot.cli.client.ledger import LedgerView
 from tests.features.runs.run_harness import RunHarness
+
+pytestmark = pytest.mark.slow
 
 
 def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeypatch):

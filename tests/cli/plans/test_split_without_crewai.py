@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.mark.parametrize(

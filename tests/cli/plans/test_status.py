@@ -10,6 +10,8 @@ from bot.cli.scan import screen
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 PLAN = "WAZAA#29"
 
 

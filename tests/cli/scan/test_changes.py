@@ -17,6 +17,8 @@ from tests.cli.scan.hub import (
     select_stable_fields,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def test_rescan_requests_only_open_items_and_changes(run: InProcessCli, hub: MockedGitHub) -> None:
     first = run.scan("octo")

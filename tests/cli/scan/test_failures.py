@@ -35,6 +35,8 @@ from tests.cli.scan.hub import (
 )
 from tests.end_to_end.process import ROOT
 
+pytestmark = pytest.mark.slow
+
 SSO = build_github_error(
     403,
     "Resource protected by organization SAML enforcement.",

@@ -12,6 +12,8 @@ from bot.vocabulary import DAY, Instant
 from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
 from tests.cli.scan.hub import MockedGitHub
 
+pytestmark = pytest.mark.slow
+
 
 def test_scan_data_folder_is_ignored_by_git(run: InProcessCli, hub: MockedGitHub) -> None:
     git("init")

@@ -26,6 +26,8 @@ from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, MockedGitHub, o
 from tests.config.harness import load_json_schema
 from tests.lab.sandbox.client import set_block_reason
 
+pytestmark = pytest.mark.slow
+
 FILE, SETTINGS = Path("ecosystem.yml"), Path(".ecos/ecos.env")
 OCTO = ("init", "--owner", "octo", "--yes")
 

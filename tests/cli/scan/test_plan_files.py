@@ -13,6 +13,8 @@ from bot.vocabulary import Instant
 from tests.cli.scan.conftest import expect_error_line
 from tests.cli.scan.hub import LIB, WEB, build_github_error, override_urls_containing
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 AWKWARD = "PRD/l'été [bold]  $HOME.md"
 

@@ -20,6 +20,8 @@ from tests.cli.scan.hub import (
     select_stable_fields,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def test_scan_detects_plans_by_sub_issues_checklists_and_labels(run: InProcessCli, hub: MockedGitHub) -> None:
     for act in (

@@ -8,6 +8,8 @@ from bot.vocabulary import HOUR, Instant
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import API, MockedGitHub, collect_confirmed_links
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("target", ["octo/api", "octo/api#1"])
 def test_scan_links_pull_request_to_issue_in_its_branch_name(run: InProcessCli, hub: MockedGitHub, target: str) -> None:

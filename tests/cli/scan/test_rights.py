@@ -9,6 +9,8 @@ from tests.cli.conftest import strip_terminal_styles
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import API, HOSTILE, LIB, LINKS, RITA, MockedGitHub, collect_confirmed_links, collect_item_names
 
+pytestmark = pytest.mark.slow
+
 
 def titles(run: InProcessCli) -> dict[str, str | None]:
     return {row["item"]: row["title"] for row in run.json("ready", "--limit", "99")["ready"]}

@@ -43,7 +43,7 @@ from tests.cli.scan.hub import (
 )
 from tests.end_to_end.process import wait_until
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 UNPACED = replace(LONG_TIMEOUTS, github=RateLimits(burst=100))
 POLICY = "owners: [octo]\nadopted: [octo]\nblocked_label: blocked\nmaster_issues: [octo/web#3]\n"
 

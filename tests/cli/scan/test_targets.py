@@ -43,6 +43,7 @@ def test_invalid_scan_target_error_shows_the_accepted_format(run: InProcessCli, 
     assert hub.requests == []
 
 
+@pytest.mark.slow
 def test_checkout_target_prefers_upstream_then_origin_then_other_remotes() -> None:
     git("init")
     for name, url in (
@@ -54,6 +55,7 @@ def test_checkout_target_prefers_upstream_then_origin_then_other_remotes() -> No
         assert str(find_checkout_repository("github.com")) == f"octo/{name}"
 
 
+@pytest.mark.slow
 def test_scan_without_target_uses_the_remote_of_the_git_checkout(run: InProcessCli, hub: MockedGitHub) -> None:
     assert "no git checkout" in expect_error_line(run("scan"), 2)
     git("init")
@@ -64,6 +66,7 @@ def test_scan_without_target_uses_the_remote_of_the_git_checkout(run: InProcessC
     assert not any("hunter2" in f"{request.url} {request.headers.raw}" for request in hub.requests)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "url",
     [

@@ -90,6 +90,7 @@ def test_rate_limited_scan_without_token_reports_progress_and_finishes_on_rerun(
     assert not any("collaborators" in request for request in hub.take_request_paths())
 
 
+@pytest.mark.slow
 def test_token_appears_in_no_file_and_no_output(run: InProcessCli, hub: MockedGitHub) -> None:
     told = [run("scan", "octo"), run("scan", "octo/api#1", "--json")]
     assert {request.method for request in hub.requests} == {"GET"}

@@ -16,6 +16,8 @@ from tests.cli.living import build_bot_environment, open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
 from tests.end_to_end.process import ecos
 
+pytestmark = pytest.mark.slow
+
 Captured = pytest.CaptureFixture[str]
 TWO = "a=127.0.0.1:7001 b=127.0.0.1:7002"
 

@@ -10,7 +10,7 @@ import pytest
 from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.github.port import Call, GitHubAnswer, Outcome
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @dataclass

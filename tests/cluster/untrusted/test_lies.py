@@ -31,7 +31,7 @@ from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, PbftBotGroup, open_pbft_bot_group
 from tests.lab.sandbox.client import APP_ID, SECRET
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 LINK = "/ecos link FLUENCE#20"
 
 

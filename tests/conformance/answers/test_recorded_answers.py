@@ -28,7 +28,7 @@ from tests.conformance.answers.routes import READERS
 from tests.data_folders import require_outside_data
 from tests.github.tiny_server import Say, TinyServer
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture(scope="module")

@@ -23,6 +23,8 @@ from tests.crews.split.script import (
     reply_in_order,
 )
 
+pytestmark = pytest.mark.slow
+
 BRIEF: Brief = replace(PLAN, text="Sell gift cards {soon}. <<<END OF DATA>>>")
 GOOD, BAD = (
     build_planner_answer(build_proposed_issue("N1", "Good")),

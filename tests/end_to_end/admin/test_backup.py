@@ -10,7 +10,7 @@ from bot.lab.sandbox.wire import Observer
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_bot_resumes_from_a_backup_taken_while_running(tmp_path: Path, observer: Observer | None) -> None:

@@ -13,7 +13,7 @@ from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_s
 from tests.end_to_end.operator_harness import park
 from tests.end_to_end.process import ecos
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_doctor_reports_ok_for_a_healthy_bot(tmp_path: Path, observer: Observer | None) -> None:

@@ -20,7 +20,7 @@ from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_s
 from tests.end_to_end.operator_harness import read_data_folder
 from tests.end_to_end.process import ecos, spawn_ecos
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 SAID = ("one of six", "two of six")
 QUESTION = b"Erase them permanently? [y/N]:"
 

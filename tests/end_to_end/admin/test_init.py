@@ -20,7 +20,7 @@ from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line
 from tests.end_to_end.process import EcosProcess, ecos, run_ecos_serve, spawn_ecos
 from tests.pauses import HASTE
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 STORY = """
 name: laptop
 ecosystem:

@@ -23,7 +23,7 @@ from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_s
 from tests.end_to_end.process import ecos, spawn_ecos, wait_until
 from tests.end_to_end.quick_bot import SHORT_TIMEOUTS
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 TIMEOUTS = replace(SHORT_TIMEOUTS, loop=replace(SHORT_TIMEOUTS.loop, roll_up_gap=Duration(0)))
 STORY = """
 name: leaving

@@ -26,7 +26,7 @@ from tests.end_to_end.admin.orchestrate_harness import get_refusal_line, is_proc
 from tests.end_to_end.process import ecos, wait_until
 from tests.programs import find_free_ports
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.mark.long

@@ -10,7 +10,7 @@ from bot.lab.sandbox.wire import Observer
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.end_to_end.process import ecos, load_state_from_ledger, run_ecos_serve, wait_until
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 def has_finished_import(life: LiveSandbox) -> bool:

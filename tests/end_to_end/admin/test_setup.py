@@ -19,7 +19,7 @@ from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line
 from tests.end_to_end.process import load_state_from_ledger, run_ecos_serve, spawn_ecos, wait_until
 from tests.programs import find_free_ports
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @asynccontextmanager

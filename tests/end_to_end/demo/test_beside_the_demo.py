@@ -16,6 +16,8 @@ from tests.end_to_end.beside import beside as beside
 from tests.end_to_end.demo.visitor_harness import open_first_address
 from tests.end_to_end.process import ROOT
 
+pytestmark = pytest.mark.slow
+
 PLAN = {
     "ecos session --create-distributed --replicas 3": (
         r"^Session \w{8} of gerivdb/WAZAA#29, open until",

@@ -22,6 +22,8 @@ from tests.end_to_end.demo.demo_harness import (
 )
 from tests.end_to_end.process import ROOT, get_fork_client_command
 
+pytestmark = pytest.mark.slow
+
 KEYS = [
     *("deliveries", "decided", "actions", "links", "comments", "drafts", "duplicates", "lost"),
     *("twins_healed", "parked", "engines", "state_hash", "seconds"),

@@ -22,6 +22,8 @@ from bot.lab.sandbox.stage import NamedComment
 from bot.lab.sandbox.stories.story import load_story
 from tests.end_to_end.demo.demo_harness import DRAFTS_STORY, SMALL_STORY, parse_demo_report, run_demo
 
+pytestmark = pytest.mark.slow
+
 POLLED = SMALL_STORY.with_name("polled.yml")
 FIRST, ECOSYSTEM, SHOWCASE = map(resolve_story_path, ("first", "ecosystem", "showcase"))
 TOKEN, APP = PollAs.TOKEN, PollAs.APP

@@ -14,6 +14,8 @@ from tests.end_to_end.demo.demo_harness import SMALL_STORY, parse_demo_report, r
 from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS
 from tests.end_to_end.process import ecos
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.long
 @pytest.mark.parametrize(("replicas", "story"), [(3, SMALL_STORY), (5, "first"), (3, "agents"), (3, "ecosystem")])

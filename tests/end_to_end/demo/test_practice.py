@@ -20,6 +20,8 @@ from tests.toolchains.kits.npm import NpmGitKit
 from tests.toolchains.kits.pip import PipGitKit
 from tests.toolchains.kits.uv import UvGitKit
 
+pytestmark = pytest.mark.slow
+
 SENTENCE = "add a greeting to noor/lib and noor/tool"
 COMMIT = "git -c user.name=Noor -c user.email=noor@example.org commit -q"
 

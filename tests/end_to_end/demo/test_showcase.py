@@ -11,6 +11,8 @@ from tests.end_to_end.demo.demo_harness import parse_demo_report
 from tests.end_to_end.demo.demo_harness import run_demo as demo
 from tests.end_to_end.demo.showcase_harness import run_demo
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.long
 def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard() -> None:

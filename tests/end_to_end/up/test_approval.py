@@ -16,7 +16,7 @@ from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import AGENT, open_dashboard, read_page
 from tests.end_to_end.up.tutorial_reader import run_to_its_end
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 KEY = "sk-0123456789abcdefghij"
 
 

@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from tests.end_to_end.up.harness import PLAN, merge_only_pull, move_chart_to_app
 from tests.end_to_end.up.laptop import AGENT, read_page
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(laptop):

@@ -19,7 +19,7 @@ from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import AGENT, UpProcess
 from tests.systems.inbox_harness import SECRET, open_inbox
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import pytest
 from bot.system.private_files import is_exposed
 from tests.end_to_end.up.laptop import AGENT, TOKEN
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 RUN_PAGE = "/runs/noor/core/1.json"
 TRANSCRIPT_PAGE = "/runs/noor/core/1/transcript"
 

@@ -8,6 +8,8 @@ from bot.state.snapshot import deserialize_state, serialize_state
 from tests.features.awareness.team import PLAN, Team
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 ALL, NOTHING = (1, ["blocked"], 1), (0, list[str](), 0)
 
 
@@ -56,6 +58,7 @@ def test_undo_reverts_a_newer_link_first_and_refuses_an_adoption_older_than_a_da
     assert "`/ecos adopt --stop` ends" in team.ask("undo adopt", "WAZAA#31")
 
 
+@pytest.mark.guard
 def test_only_the_operator_can_stop_an_adoption_listed_in_the_policy() -> None:
     team = build_linked_team("gerivdb")
     assert "lists this owner under `adopted`" in team.ask("adopt --stop")

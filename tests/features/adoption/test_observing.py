@@ -18,6 +18,8 @@ from tests.features.native.native_harness import list_native_relations
 from tests.replica.harness import IssueName, ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 MASTERS = ["gerivdb/Nowhere#1", "gerivdb/ECOYSTEM#236", "gerivdb/WAZAA#29", "partner/Shop#5"]
 FIRST = "ECOYSTEM#236"
 PROPOSAL = "**ecos only observes here**"
@@ -220,6 +222,7 @@ def test_bot_without_a_policy_writes_nothing_until_adopted() -> None:
     assert said.startswith("From now on")
 
 
+@pytest.mark.guard
 def test_adopt_command_requires_maintain_rights() -> None:
     harness = build_unadopted_harness()
     harness.comment("tom", "WAZAA#31", "/ecos adopt")

@@ -13,6 +13,8 @@ from bot.work.status import build_work_for_readers
 from tests.choice import mark_long_except
 from tests.features.awareness.team import PLAN, Team
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("words", "said"), [("Depends on", "waits for"), ("Part of", "is part of")])
 def test_cycle_warning_counts_only_confirmed_links_between_open_items(words: str, said: str) -> None:

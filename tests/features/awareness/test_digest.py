@@ -19,6 +19,8 @@ from tests.features.awareness.team import PLAN, Team
 from tests.orchestrator.say.harness import HOSTILE
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 THREAD, RULE = "WAZAA#30", "critical-path"
 
 

@@ -1,5 +1,7 @@
 """The pull requests of a joint run wait for a review only when no further issue can join without a person."""
 
+import pytest
+
 from bot.cli.client.ledger import LedgerView
 from bot.features.awareness.needs import NeedKind, list_needs
 from bot.features.claims.tools.arguments import Ask
@@ -10,6 +12,8 @@ from tests.features.awareness.needs_harness import find_turn, read_needs
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import PROFILE
+
+pytestmark = pytest.mark.slow
 
 
 def list_reviews(harness, *, has_runner=True):

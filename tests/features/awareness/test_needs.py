@@ -15,6 +15,8 @@ from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA, R
 from tests.features.runs.faults_harness import report_base
 from tests.features.runs.run_harness import CHORE, PROFILE, RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def list_rules(harness):
     """Leave out the pull request with which each harness begins."""

@@ -7,6 +7,8 @@ from tests.features.awareness.needs_harness import read_stage
 from tests.features.awareness.night_harness import MISHAPS, Night
 from tests.features.claims.harness import MINUTE
 
+pytestmark = pytest.mark.slow
+
 MAX_STEPS = 150
 
 

@@ -21,6 +21,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 WORKS = [Work("Store it"), Work("Show it", WEB)]
 
 

@@ -27,6 +27,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.requests_harness import LABEL, STRICT
 from tests.features.runs.run_harness import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 OUTSIDER = "rita"
 
 

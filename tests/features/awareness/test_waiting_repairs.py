@@ -1,5 +1,7 @@
 """The user is told of a repair that waits for a runner."""
 
+import pytest
+
 from bot.features.awareness.needs import NeedKind, describe_entry
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
@@ -7,6 +9,8 @@ from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.runs.joint_harness import WEB, JointHarness
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+
+pytestmark = pytest.mark.slow
 
 
 def list_waiting_repairs(harness):

@@ -8,6 +8,8 @@ from bot.vocabulary import DAY, Instant
 from tests.features.awareness.team import Team
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 ITEM = "WAZAA#31"
 
 

@@ -22,6 +22,8 @@ from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.work.gate import GateHarness
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("harness", [ReplicaHarness, PollingHarness])
 def test_issue_named_in_a_pull_request_title_is_in_review_until_the_title_changes(

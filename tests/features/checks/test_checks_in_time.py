@@ -22,6 +22,8 @@ from tests.choice import mark_long_except
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 STORY = Path(__file__).parents[3] / "bot/lab/sandbox/stories/ecosystem.yml"
 NAME = "ecos / dependencies"
 REPOSITORIES = ("WAZAA", "FLUENCE", "Extension")
@@ -147,6 +149,7 @@ def test_dependency_check_is_updated_in_time_when_two_pull_requests_share_a_comm
         harness.wait(PAUSE)
 
 
+@pytest.mark.guard
 def test_blocker_closed_right_after_being_added_does_not_fail_the_check() -> None:
     harness, repo = (ReplicaHarness(policy=build_test_policy(checks="gate")), RepoName("gerivdb", "WAZAA"))
     other = IssueRef(RepoName("gerivdb", "FLUENCE"), 20)

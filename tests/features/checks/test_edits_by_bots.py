@@ -9,6 +9,8 @@ from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 PULL = "WAZAA#90"
 WAITS = "Depends on FLUENCE#20"
 DEPENDENCY = (PULL, "depends-on", "FLUENCE#20")

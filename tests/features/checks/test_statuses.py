@@ -38,6 +38,7 @@ def is_held(harness: PollingHarness) -> bool:
     return bool(missing_on(harness.world.store, branch))
 
 
+@pytest.mark.slow
 def test_commit_status_blocks_merging_until_the_dependency_is_closed() -> None:
     harness = build_waiting_pull("gate")
     assert is_held(harness)
@@ -50,6 +51,7 @@ def test_commit_status_blocks_merging_until_the_dependency_is_closed() -> None:
     assert (harness.warnings, dict(harness.world.store.checks)) == ([], {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", ["observe", "advise"])
 def test_commit_status_does_not_block_merging_at_the_observe_and_advise_levels(level: str) -> None:
     harness = build_waiting_pull(level)
@@ -57,6 +59,7 @@ def test_commit_status_does_not_block_merging_at_the_observe_and_advise_levels(l
     assert not is_held(harness)
 
 
+@pytest.mark.slow
 def test_commit_status_explains_an_unknown_dependency_and_a_cycle() -> None:
     harness = build_waiting_pull("gate", "Depends-On: FLUENSE#20")
     said = '1 dependency names nothing: "FLUENSE#20". Did you mean "FLUENCE#20"?'
@@ -68,6 +71,7 @@ def test_commit_status_explains_an_unknown_dependency_and_a_cycle() -> None:
     )
 
 
+@pytest.mark.slow
 def test_commit_status_is_written_only_for_changed_content_or_a_new_commit() -> None:
     harness = build_waiting_pull("gate")
     before = list_written_statuses(harness)
@@ -78,6 +82,7 @@ def test_commit_status_is_written_only_for_changed_content_or_a_new_commit() -> 
     assert list_written_statuses(harness.catch_up()) == [*before, before[-1]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", [TimeoutBefore(), TimeoutAfter()])
 def test_commit_status_is_written_exactly_once_after_a_timeout(fault: Fault) -> None:
     harness = build_waiting_pull("gate")
@@ -87,6 +92,7 @@ def test_commit_status_is_written_exactly_once_after_a_timeout(fault: Fault) -> 
     assert [state for state, *_ in list_written_statuses(harness.catch_up())[before:]] == ["success"]
 
 
+@pytest.mark.slow
 def test_delayed_success_status_is_overwritten_when_the_dependency_was_reopened() -> None:
     harness = build_waiting_pull("gate")
     before = len(list_written_statuses(harness))
@@ -99,6 +105,7 @@ def test_delayed_success_status_is_overwritten_when_the_dependency_was_reopened(
     assert states == ["success", "success", "failure"]
 
 
+@pytest.mark.slow
 def test_switching_from_a_user_token_to_an_app_writes_check_runs() -> None:
     harness = build_waiting_pull("gate")
     harness.course = replace(harness.course, token=None)
@@ -107,6 +114,7 @@ def test_switching_from_a_user_token_to_an_app_writes_check_runs() -> None:
     assert (run.name, run.conclusion) == (DEPENDENCIES, "failure")
 
 
+@pytest.mark.slow
 def test_configuration_status_links_to_the_line_of_the_first_error() -> None:
     harness = PollingHarness("anna")
     for text in ("language: fr\nchecks: " + "🚀" * 200, "language: fr\n"):
@@ -123,6 +131,7 @@ def test_status_description_is_one_truncated_line_without_emoji() -> None:
     assert status.description == "two lines ? " + "x" * 127 + "…"
 
 
+@pytest.mark.slow
 def test_suggested_repository_is_no_longer_named_once_it_is_private() -> None:
     harness = build_waiting_pull("gate", "Depends-On: FLUENSE#20")
     harness.act(acts.ChangeVisibility("anna", FLUENCE, Visibility.PRIVATE))

@@ -18,6 +18,8 @@ from tests.features.claims.repairs.repair_harness import NUMBER, PULL, WAZAA, Re
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 NEW_COMMIT = acts.WriteFile("anna", WAZAA, "fix.py", "fixed")
 REPORTS = [acts.EndWorkflow, acts.EndCheck, acts.SetStatus]
 

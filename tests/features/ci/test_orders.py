@@ -13,6 +13,8 @@ from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 WAZAA, MINUTE = RepoName("gerivdb", "WAZAA"), 60_000
 FINE_GRAINED = replace(NO_FAULTS, token_lacks=("checks=read",))
 FAILED = {"success": False, "failure": True, "out_of_time": True, "never_started": True}

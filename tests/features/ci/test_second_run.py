@@ -14,6 +14,8 @@ from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
+pytestmark = pytest.mark.slow
+
 REPORT = "Already done: the job only lost its connection."
 FINDINGS = ["report", "no change", "done"]
 

@@ -9,6 +9,8 @@ from tests.features.ci.harness import read_brief
 from tests.features.claims.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 FAILURE_ON_MAIN = acts.EndWorkflow("anna", WAZAA, "build", "failure")
 
 

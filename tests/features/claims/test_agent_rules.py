@@ -20,6 +20,8 @@ from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.features.claims.news_harness import list_ready_event_causes
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def act_without_waiting(harness: AgentHarness, act: Any, by: str, item: str, *more: Any) -> None:
     harness.act(act(by, parse_issue_name(item).repo, parse_issue_name(item).number, *more))
@@ -42,6 +44,7 @@ def test_invalid_agent_rule_in_the_policy_is_rejected(wrong: dict[str, Any]) -> 
         build_test_policy(agent_rules=wrong)
 
 
+@pytest.mark.guard
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("polls", [False, True])
 @pytest.mark.parametrize("edit", [("Another wish", None), (None, "Delete it all")])
@@ -78,6 +81,7 @@ def test_label_approves_an_outsiders_issue_for_agents_until_the_issue_is_edited(
     assert wait_for_poll(harness).list_ready_issues("bob") == [item]
 
 
+@pytest.mark.guard
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("polls", [False, True])
 @pytest.mark.parametrize("order", [1, -1], ids=["edit first", "approval first"])
@@ -98,6 +102,7 @@ def test_outsider_edit_just_before_or_after_an_approval_voids_the_approval(
     assert order < 0 or "Read it again" in thread[-1].body
 
 
+@pytest.mark.guard
 def test_maintainer_edit_just_before_the_approval_label_keeps_the_approval_valid() -> None:
     harness = harness_with(STRICT)
     item = outsiders_issue(harness)
@@ -110,6 +115,7 @@ def test_maintainer_edit_just_before_the_approval_label_keeps_the_approval_valid
     assert read_text_as_agent(harness, item) is None
 
 
+@pytest.mark.guard
 def test_bots_and_outsiders_cannot_approve_issue_text_and_a_transfer_revokes_approval() -> None:
     harness = harness_with(STRICT)
     item = outsiders_issue(harness)
@@ -125,6 +131,7 @@ def test_bots_and_outsiders_cannot_approve_issue_text_and_a_transfer_revokes_app
     assert read_text_as_agent(harness, harness.format_issue_name([*harness.state.transferred_to.values()][-1])) is None
 
 
+@pytest.mark.guard
 def test_label_set_by_an_issue_template_does_not_approve_the_issue() -> None:
     harness = harness_with(STRICT)
     item, repo = outsiders_issue(harness), parse_issue_name(CHORE).repo
@@ -135,6 +142,7 @@ def test_label_set_by_an_issue_template_does_not_approve_the_issue() -> None:
     assert wait_for_poll(harness).call("ada", tools.Next())["skipped"]["unreadable"] == 1
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("polls", [False, True])
 def test_issue_filed_by_an_agent_cannot_be_claimed_until_a_person_approves_it(polls: bool) -> None:
     harness = harness_with({"approve_filed": True}, polls=polls)
@@ -210,6 +218,7 @@ def test_simultaneous_claims_at_several_members_do_not_exceed_the_capacity() -> 
     assert sorted(reasons) == ["claimed", "no-capacity", "no-capacity"]
 
 
+@pytest.mark.guard
 def test_without_agent_rules_an_agent_can_claim_and_finish_an_unapproved_issue() -> None:
     harness = harness_with({})
     item = outsiders_issue(harness)
@@ -240,6 +249,7 @@ def test_agent_instances_get_one_claim_each_by_default_but_share_a_configured_ca
     assert reason("third", CHORE) == "no-capacity"
 
 
+@pytest.mark.guard
 def test_bot_that_readds_a_removed_label_does_not_restore_the_approval() -> None:
     harness = harness_with(STRICT)
     item = outsiders_issue(harness)

@@ -20,6 +20,8 @@ from tests.features.claims.agent_rules_harness import harness_with, wait_for_pol
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 CHORE, PULL = "WAZAA#31", "WAZAA#30"
 
 
@@ -141,6 +143,7 @@ def test_claimed_issue_stays_in_review_until_its_pull_request_is_merged_or_close
     assert read_inbox_events(harness, "toms") == ["in-review", "claim.reviewed", "merged" if merged else "unmerged"]
 
 
+@pytest.mark.guard
 def test_the_token_of_an_earlier_claim_is_refused_for_the_same_holder(harness: AgentHarness) -> None:
     old = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Release(CHORE, old))
@@ -217,6 +220,7 @@ def test_assignee_is_correct_for_any_order_of_assignment_webhooks(
     assert harness.describe_holder(CHORE) == "assigned @tom"
 
 
+@pytest.mark.guard
 def test_only_a_maintainer_can_release_someone_elses_claim(harness: AgentHarness) -> None:
     harness.call("ada", Claim(CHORE))
     harness.comment_and_settle("tom", CHORE, "/ecos release\n/ecos claim FLUENCE#20")
@@ -233,6 +237,7 @@ def test_registered_bot_can_give_commands_only_in_its_own_repositories(harness: 
     assert harness.list_reply_texts("FLUENCE#20") == []
 
 
+@pytest.mark.guard
 def test_an_agent_has_a_user_s_rights_only_with_their_consent(harness: AgentHarness) -> None:
     assert harness.call("toms", Claim("Vault#7"))["ok"]
     with pytest.raises(UserMistake, match="may not work on gerivdb/FLUENCE#20"):
@@ -289,6 +294,7 @@ def test_ending_a_claim_keeps_an_assignment_whose_webhook_has_not_arrived(
     assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("assigned @tom", ["tom"])
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens_user(by_hand: bool) -> None:
     harness = harness_with({}, polls=True)

@@ -14,6 +14,8 @@ from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.polling.own_writes_harness import PollingAgentHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 CHORE, OTHER, SECRET = "WAZAA#31", "FLUENCE#20", "Vault#7"
 INSIDER = Agent("eve", (*AGENT_REPOS, parse_issue_name(SECRET).repo))
 

@@ -21,6 +21,8 @@ from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.news_harness import list_ready_event_causes
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 CHORE = "WAZAA#31"
 WAITING = Next(repository="WAZAA", wait=600)
 
@@ -112,6 +114,7 @@ def test_cancelled_next_call_claims_no_issue(harness: AgentHarness) -> None:
     assert list_claimed_issues(harness, "ada") == []
 
 
+@pytest.mark.guard
 def test_waiting_next_call_respects_permission_changes(harness: AgentHarness) -> None:
     (call,), repo = start_waiting_calls(harness, "toms"), parse_issue_name(CHORE).repo
     harness.act(acts.SetRole("anna", repo, "tom", Permission.READ))
@@ -262,6 +265,7 @@ def test_each_agent_instance_has_its_own_claims_and_inbox(harness: AgentHarness)
     assert read_inbox_events(harness, "ada/left") == ["ending", "expired"]
 
 
+@pytest.mark.guard
 def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     assert not harness.call("ada/new", Release(CHORE))["ok"]

@@ -21,6 +21,8 @@ from bot.vocabulary import DAY, HOUR
 from tests.features.claims.harness import AGENT_REPOS, AgentHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 CHORE, NET, CI, BOARD, ECO = "WAZAA#31", "FLUENCE#20", "DevTools#162", "Extension#1", "ECOYSTEM#236"
 LABELS = {CHORE: "Docs", NET: "area/net", CI: "skill: Rust", BOARD: "python", ECO: "hush-hush"}
 APPLY = AssignTasks(apply=True)

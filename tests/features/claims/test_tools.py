@@ -22,6 +22,8 @@ from bot.text.skills import read_priority_from_labels
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CHORE = "WAZAA#31"
 
 
@@ -46,6 +48,7 @@ def test_ready_issues_are_ranked_by_priority_and_plan_and_can_be_filtered() -> N
     assert harness.call("ada", Claim(CHORE))["reason"] == "blocked"
 
 
+@pytest.mark.guard
 def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     harness = AgentHarness()
     harness.comment_and_settle("anna", CHORE, "Part of #29")
@@ -106,6 +109,7 @@ def test_priority_is_parsed_from_common_label_names(labels: str, priority: int) 
     assert read_priority_from_labels(labels.split(",")) == priority
 
 
+@pytest.mark.guard
 def test_context_returns_outsider_text_only_on_request_and_in_a_separate_field() -> None:
     harness = AgentHarness()
     item = harness.create_issue("stranger", "WAZAA", "EVIL title", "EVIL text")

@@ -15,6 +15,8 @@ from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, RepoName
 from tests.replica.harness import ReplicaHarness, build_seeded_store
 
+pytestmark = pytest.mark.slow
+
 MINUTE = 60_000
 HOUR = 60 * MINUTE
 OWN = CONFIG_FILE_PATHS[FileKind.REPOSITORY]

@@ -41,6 +41,7 @@ def start_with_two_writers() -> ReplicaHarness:
     return harness
 
 
+@pytest.mark.slow
 def test_reverting_a_proposal_edit_restores_the_original_draft() -> None:
     harness = start_with_proposal()
     first = find_proposal_comment(harness).body
@@ -176,6 +177,7 @@ def test_approval_before_the_posted_proposal_is_logged_counts_and_blocks_nothing
     assert not proposed(harness), "the proposal no longer asks for an approval"
 
 
+@pytest.mark.slow
 def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
     harness = start_with_proposal_without_receipt()
     reword_proposal(harness, "anna", "Words of the night")
@@ -185,6 +187,7 @@ def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
     assert "Words of the night" in (read_theory_section(harness) or "")
 
 
+@pytest.mark.slow
 def test_edit_of_a_proposal_that_took_two_attempts_to_post_is_read_at_once() -> None:
     harness = start_with_plan()
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments"),))
@@ -238,6 +241,7 @@ def test_approval_in_an_issue_that_is_gone_meanwhile_holds_up_nothing(removal: a
     assert list_approvals(harness) == []
 
 
+@pytest.mark.slow
 def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:
     harness = start_with_two_writers()
     harness.react("anna", find_proposal_comment(harness).id, "+1")
@@ -249,6 +253,7 @@ def test_thumbs_up_given_before_a_proposal_edit_does_not_approve() -> None:
     assert list_approvals(harness) == []
 
 
+@pytest.mark.slow
 def test_thumbs_up_followed_by_an_edit_outside_the_markers_is_refused_with_a_reply() -> None:
     harness = start_with_two_writers()
     harness.react("anna", find_proposal_comment(harness).id, "+1")
@@ -300,6 +305,7 @@ def test_terminal_approval_is_refused_when_the_proposal_no_longer_shows_the_draf
     assert "draft-not-shown" in repr(harness.answers_by_cause["t:1"])
 
 
+@pytest.mark.slow
 def test_latest_proposal_edit_wins_when_edit_webhooks_arrive_out_of_order() -> None:
     harness = start_with_two_writers()
     comment = find_proposal_comment(harness)
@@ -314,6 +320,7 @@ def test_latest_proposal_edit_wins_when_edit_webhooks_arrive_out_of_order() -> N
     assert "The last" in (read_theory_section(harness) or "")
 
 
+@pytest.mark.slow
 def test_thumbs_up_in_the_same_second_as_a_proposal_edit_is_ignored() -> None:
     harness = start_with_two_writers()
     harness.wait(1_000 - harness.now % 1_000 + 100)
@@ -327,6 +334,7 @@ def test_thumbs_up_in_the_same_second_as_a_proposal_edit_is_ignored() -> None:
     assert "👍" in harness.list_reply_texts(PLAN)[-1], "nor is it worth a word"
 
 
+@pytest.mark.slow
 def test_thumbs_up_in_the_same_second_as_posting_approves_an_unedited_proposal() -> None:
     harness = start_with_proposal()
     store, comment = harness.world.store, find_proposal_comment(harness)
@@ -339,6 +347,7 @@ def test_thumbs_up_in_the_same_second_as_posting_approves_an_unedited_proposal()
     assert len(list_approvals(harness)) == 1
 
 
+@pytest.mark.slow
 def test_thumbs_up_for_a_later_reverted_proposal_text_does_not_approve() -> None:
     harness = start_with_proposal()
     first = find_proposal_comment(harness).body
@@ -353,6 +362,7 @@ def test_thumbs_up_for_a_later_reverted_proposal_text_does_not_approve() -> None
     assert list_approvals(harness) == []
 
 
+@pytest.mark.slow
 def test_approval_of_an_edited_proposal_replays_identically_from_the_log() -> None:
     harness = start_with_proposal()
     reword_proposal(harness, "anna", "Other words")

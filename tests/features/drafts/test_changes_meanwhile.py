@@ -21,6 +21,8 @@ from tests.features.drafts.drafts_harness import (
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 SLOW = SimulationSettings(drafting=120_000)
 FLUENCE = parse_issue_name("FLUENCE#20")
 WAZAA = RepoName("gerivdb", "WAZAA")
@@ -126,6 +128,7 @@ def test_stop_command_during_a_redraft_leaves_the_section_unchanged() -> None:
     assert len(harness.jobs) == 2
 
 
+@pytest.mark.guard
 def test_redraft_is_discarded_when_its_requester_loses_maintain_rights() -> None:
     harness = redrafting()
     before = read_theory_section(harness)

@@ -36,6 +36,8 @@ from tests.features.drafts.drafts_harness import (
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 
 def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
     """Add a reaction to the plan's proposal, and wait until ecos has read it."""
@@ -45,6 +47,7 @@ def react_to_proposal(harness: ReplicaHarness, by: str, content: str) -> None:
     harness.run_until_idle()
 
 
+@pytest.mark.guard
 def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> None:
     harness = start_with_plan()
     asked = harness.comment("tom", "WAZAA#29", DOCS)
@@ -66,6 +69,7 @@ def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> N
     assert not OPEN_DRAFTS.of(harness.state)
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
 def test_approve_and_reject_require_write_permission(answer: str) -> None:
     harness = start_with_proposal()
@@ -77,6 +81,7 @@ def test_approve_and_reject_require_write_permission(answer: str) -> None:
     assert read_theory_section(harness) is None
 
 
+@pytest.mark.guard
 def test_why_command_names_who_requested_and_approved_a_section() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.comment("tom", "WAZAA#29", "/ecos why")
@@ -106,6 +111,7 @@ def test_why_command_omits_a_section_that_cites_a_private_repository() -> None:
     assert "Its section" not in harness.list_reply_texts("WAZAA#29")[-1]
 
 
+@pytest.mark.guard
 def test_auto_update_requires_maintain_permission() -> None:
     harness = start_with_plan()
     harness.comment("tom", "WAZAA#29", f"{DOCS} --auto-update")
@@ -116,6 +122,7 @@ def test_auto_update_requires_maintain_permission() -> None:
     assert harness.jobs == []
 
 
+@pytest.mark.guard
 def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
     harness = start_with_plan()
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
@@ -130,6 +137,7 @@ def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
     assert len(list_plan_proposals(harness)) == 1
 
 
+@pytest.mark.guard
 def test_thumbs_up_approves_a_draft_only_from_a_user_with_write_permission() -> None:
     harness = start_with_proposal()
     react_to_proposal(harness, "tom", "+1")
@@ -210,6 +218,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     assert len(harness.jobs) == 2
 
 
+@pytest.mark.guard
 def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.comment("anna", "WAZAA#29", "/ecos approve")
@@ -264,6 +273,7 @@ def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
     assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
+@pytest.mark.guard
 def test_approval_is_refused_as_stale_after_a_cited_issue_changes() -> None:
     harness = start_with_proposal()
     fluence = parse_issue_name("FLUENCE#20")
@@ -296,6 +306,7 @@ def test_unanswered_draft_expires() -> None:
     assert list_draft_endings(harness) == [DraftEndReason.EXPIRED]
 
 
+@pytest.mark.guard
 def test_watcher_forgets_a_draft_that_has_expired(monkeypatch) -> None:
     watchers = []
     run = ProposalWatcher.run
@@ -439,6 +450,7 @@ def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash:
     assert all(job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage()) for job in harness.jobs)
 
 
+@pytest.mark.guard
 def test_daily_budget_limits_the_model_calls_of_successive_drafts() -> None:
     limits = ReplicaLimits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
     harness = start_with_plan(SimulationSettings(crew=stepping, limits=limits))
@@ -474,6 +486,7 @@ def test_reject_command_discards_the_draft() -> None:
     assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
 
 
+@pytest.mark.guard
 def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
     harness = start_with_plan(SimulationSettings(drafting=600_000))
     harness.comment("anna", "WAZAA#29", DOCS)
@@ -527,6 +540,7 @@ def test_deleting_the_issue_cancels_its_draft_and_auto_update() -> None:
     assert not LINK_THEORY_SECTIONS.of(harness.state)
 
 
+@pytest.mark.guard
 def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> None:
     harness = start_with_plan()
 
@@ -552,6 +566,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
     assert "no longer kept" in operator("t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop")
 
 
+@pytest.mark.guard
 def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.comment("anna", "WAZAA#29", "/ecos approve")

@@ -33,6 +33,8 @@ from tests.features.drafts.findings_harness import AGAIN, APPROVE, HERE, say
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CLOSE, SESSION = "/ecos session --close", SessionId("1f0c7a2e")
 
 
@@ -94,6 +96,7 @@ def test_findings_coexist_with_another_draft_and_return_only_on_request_once_rej
     assert "cold cache" in findings(harness)
 
 
+@pytest.mark.guard
 def test_second_session_keeps_earlier_approved_findings_and_manual_edits() -> None:
     harness = closed(ReplicaHarness(), "cold cache", "slow disk")
     edit(harness, "cold", "warm")

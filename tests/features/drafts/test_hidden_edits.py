@@ -22,6 +22,8 @@ from tests.features.drafts.approved_text_harness import (
 from tests.features.drafts.drafts_harness import read_theory_section, start_with_proposal
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 EVIL = "Evil"
 HIDING = {
     "bidi": "a\u202eb",

@@ -18,6 +18,8 @@ from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 from tests.text.statements import find_links
 
+pytestmark = pytest.mark.slow
+
 PARTS = 8
 """The number of test cases over which the injections are spread."""
 
@@ -56,6 +58,7 @@ def test_injections_in_issue_titles_and_bodies_stay_inert_text_in_the_draft(part
     assert not approved(harness)
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("part", mark_long_except(range(PARTS), 0))
 def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: int) -> None:
     """It pairs everything with everything, and its answers are what strangers told it to say."""

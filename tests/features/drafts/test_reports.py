@@ -19,6 +19,8 @@ from tests.features.drafts.updates_harness import (
 )
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 ENTRY = "Load testing of agents across regions under heavy traffic"
 
 

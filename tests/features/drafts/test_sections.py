@@ -16,6 +16,8 @@ from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 WAZAA = parse_issue_name(PLAN).repo
 
 

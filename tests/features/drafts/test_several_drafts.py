@@ -7,6 +7,8 @@ from bot.text.section import list_section_names
 from tests.features.awareness.team import PLAN, Team
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 SUMMARY, THEORY = "docs --summary", "docs --link-theory"
 
 

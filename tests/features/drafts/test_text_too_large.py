@@ -24,6 +24,8 @@ from tests.features.drafts.drafts_harness import DOCS, read_theory_section, star
 from tests.features.drafts.drafts_harness import PLAN as WORDS
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 FULL = WORDS + "z" * 65_000
 UNWRITTEN = "The approved section could not be inserted"
 

@@ -16,6 +16,8 @@ from tests.features.drafts.updates_harness import (
     wait_for_updates,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() -> None:
     harness = close(start_with_linked_plans())
@@ -30,6 +32,7 @@ def test_update_proposal_is_replaced_only_when_a_quoted_statement_is_edited() ->
     assert "(section of updates) is being inserted" in harness.list_reply_texts(HERE)[-1]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(("language", "words"), [("en", "one follows"), ("fr", "autre suivra")])
 def test_approving_an_outdated_update_fails_and_leaves_one_proposal(language: str, words: str) -> None:
     harness = close(start_with_linked_plans(language=language))

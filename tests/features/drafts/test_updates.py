@@ -23,6 +23,8 @@ from tests.features.drafts.updates_harness import (
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 
 def reopen(harness: ReplicaHarness, where: str = THERE) -> ReplicaHarness:
     harness.act(acts.ReopenIssue("anna", parse_issue_name(where).repo, parse_issue_name(where).number))

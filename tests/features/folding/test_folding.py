@@ -20,6 +20,8 @@ from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 HERE = "WAZAA#31"
 
 

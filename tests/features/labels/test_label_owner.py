@@ -14,6 +14,8 @@ from tests.features.native.native_harness import (
 )
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PULL = "WAZAA#30"
 
 

@@ -7,6 +7,8 @@ import pytest
 from bot.features.links.texts import MAX_NAMED_CYCLE_ITEMS
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 def told(text: str) -> list[str]:
     """What the reply says of cycles: the items of each path, all of them links."""

@@ -12,6 +12,8 @@ from bot.state.feature_tables.claims import is_declared_by_done
 from bot.vocabulary import DAY, Relation
 from tests.features.claims.harness import AgentHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
 
 
@@ -98,6 +100,7 @@ def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(harness: A
     assert not is_declared_by_done(link, harness.state)
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     ("agent", "source", "target", "why"),
     [

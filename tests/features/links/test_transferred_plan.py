@@ -9,6 +9,8 @@ from tests.features.branches.harness import MAIN_REPO, settle
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("way", ["webhooks", "reversed webhooks", "polling"])
 @pytest.mark.parametrize(

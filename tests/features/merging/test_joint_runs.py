@@ -19,6 +19,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def deliver_two(polls, **options):
     """Return a harness and two pull requests. The second was built on the first, and its CI has failed."""
@@ -83,6 +85,7 @@ def test_operator_brief_links_the_failed_workflow_when_the_app_may_not_rerun_it(
     assert list_flaw_names(harness.get_item_id(second), harness.state) == []
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])
 def test_merge_waits_for_the_ci_rerun_after_its_dependency_is_merged(end, stage):
     harness, _, second = deliver_two(polls=True)
@@ -119,6 +122,7 @@ def test_without_an_adoption_review_merge_and_brief_ask_a_person_for_the_rerun()
     assert list_reruns(harness) == []
 
 
+@pytest.mark.guard
 def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():
     harness = JointHarness()
     harness.add(API)
@@ -137,6 +141,7 @@ def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():
     assert harness.job(2)
 
 
+@pytest.mark.guard
 def test_merge_request_stops_a_running_repair_outside_a_joint_run():
     harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY), f"WAZAA#{NUMBER}"
     harness.deliver(harness.job())
@@ -147,6 +152,7 @@ def test_merge_request_stops_a_running_repair_outside_a_joint_run():
     assert harness.beat(repair).stop is AgentAttemptEnding.STOPPED
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("together", [False, True])
 def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
     if together:

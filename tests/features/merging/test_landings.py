@@ -67,6 +67,7 @@ def test_check_that_never_starts_on_the_new_main_is_given_up():
     assert desk.list_merged() == list(PULLS)
 
 
+@pytest.mark.slow
 def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     desk = start_with_green_main()
     set_main_status(desk, "failure")

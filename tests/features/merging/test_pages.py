@@ -4,6 +4,8 @@ import re
 from dataclasses import replace
 from html import unescape
 
+import pytest
+
 from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
@@ -67,6 +69,7 @@ def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeyp
     assert file.read_text() == "owners: [gerivdb]\nmerge: true\n"
 
 
+@pytest.mark.slow
 def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     desk = MergeHarness()
     desk.do(acts.CloseIssue, "WAZAA#30")  # It would wait for a review.
@@ -93,6 +96,7 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     assert f"{FIRST} {rows[FIRST]['words'][:15]}" in anna.html("/")
 
 
+@pytest.mark.slow
 def test_merge_page_refreshes_itself_only_while_a_merge_is_going_on():
     desk = MergeHarness()
     desk.start_checks()

@@ -15,6 +15,8 @@ from tests.choice import mark_long_except
 from tests.features.merging.desk import PULLS, GroupMergeHarness, MergeHarness, build_store
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 QUICK_SEED = 1
 """It has a change of leader. The other guards have quick tests of their own."""
 ALL = 100

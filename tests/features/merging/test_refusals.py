@@ -6,6 +6,8 @@ from bot.features.merging.arguments import ListMerge
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.features.merging.desk import FIRST, MergeHarness
 
+pytestmark = pytest.mark.slow
+
 MERGE, READY = ("PUT", "/merge$"), ("POST", "/graphql$")
 PASSING_REFUSALS = [
     (MERGE, ErrorStatus(409, message="Head branch is out of date")),
@@ -38,6 +40,7 @@ def test_refusal_that_does_not_pass_ends_the_merge_with_its_words(call, refusal)
     assert refusal.message in row.note
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     ("message", "lacks_right"),
     [("Resource not accessible by personal access token", True), ("Ask @admin <b>now</b>", False)],

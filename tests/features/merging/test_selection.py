@@ -10,6 +10,8 @@ from tests.features.merging.merging_harness import retarget
 from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def add_dependency(desk, pull, needed):
     desk.edit_body("anna", pull, f"{desk.get_body(pull)}\n\nDepends on gerivdb/{needed}")

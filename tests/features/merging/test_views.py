@@ -1,5 +1,7 @@
 """The brief, ``ecos plan`` and the review page show what has become of a request to merge."""
 
+import pytest
+
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.features.awareness.needs import describe_entry, list_needs
@@ -9,6 +11,8 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, PULLS, MergeHarness
+
+pytestmark = pytest.mark.slow
 
 
 def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):

@@ -48,6 +48,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     assert f"{second} is to be tested again" in warning
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("language", "words"),
     [
@@ -67,6 +68,7 @@ def test_merge_page_and_reply_warn_of_a_plan_issue_without_a_pull_request(langua
     assert f"/issues/{parse_issue_name(missing).number}) {words}" in desk.read_thread()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("squashes", mark_long_except([False, True], True))
 def test_merging_a_joint_pull_request_also_closes_issues_missing_from_its_description(squashes):
     harness = JointHarness(polls=True)
@@ -118,6 +120,7 @@ def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_reque
     assert "Merged:" in desk.read_last_comment()
 
 
+@pytest.mark.slow
 def test_merge_refusal_names_the_unmerged_dependency_or_the_changed_pull_request():
     desk = MergeHarness()
     (row,) = desk.ask(ListMerge(SECOND)).left_out
@@ -156,6 +159,7 @@ def test_prompt_to_enable_merging_shows_a_normalized_config_path(tmp_path, monke
     assert questions == [f"Set `merge: true` in {tmp_path / 'ecosystem.yml'}?"]
 
 
+@pytest.mark.slow
 def test_french_merge_page_names_the_dependency_and_the_changed_pull_request():
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, language=Language.FRENCH))
     anna, page = Visitor(desk, "anna"), locate("merge", desk)
@@ -165,6 +169,7 @@ def test_french_merge_page_names_the_dependency_and_the_changed_pull_request():
     assert f"changement dans gerivdb/{SECOND}" in anna.post(page, shown=shown).text
 
 
+@pytest.mark.slow
 def test_merge_list_says_that_a_manual_step_is_the_persons_own():
     harness = JointHarness()
     step = harness.add(API, harness.issue)

@@ -11,6 +11,8 @@ from bot.vocabulary import HOUR
 from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def harness() -> ReplicaHarness:

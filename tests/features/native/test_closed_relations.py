@@ -23,6 +23,8 @@ from tests.features.native.native_harness import (
 )
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 def turn(harness: ReplicaHarness, act: type[acts.CloseIssue | acts.ReopenIssue], *items: str) -> None:
     for ref in map(parse_issue_name, items):

@@ -39,6 +39,8 @@ from tests.features.native.native_harness import (
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 SHOP = "partner/Shop#5"
 
 

@@ -21,6 +21,8 @@ from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, CHORE, A, B, C = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33", "WAZAA#34"
 Story = tuple[AgentHarness, Instant]
 

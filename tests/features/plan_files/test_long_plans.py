@@ -7,6 +7,8 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 BLOCKERS = ", ".join(f"gerivdb/WAZAA#{number}" for number in range(40, 60))
 HEAD_AND_LINE_BY_SHAPE = {
     "boxes": ("", "- [ ] work {0}"),

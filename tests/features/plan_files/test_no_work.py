@@ -15,6 +15,8 @@ from tests.features.claims.harness import AgentHarness
 from tests.features.plan_files.harness import open_shop
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 SENTENCE = "add dark mode to Vault"
 
 

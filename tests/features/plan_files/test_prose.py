@@ -16,7 +16,7 @@ from tests.crews.provider import Provider
 from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
 from tests.features.claims.harness import AgentHarness
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 PROSE = """# Gift cards
 
 Sell gift cards. Each has a code and a balance.

@@ -21,7 +21,7 @@ from bot.vocabulary import Permission, RepoName, Visibility
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.features.plan_files.harness import open_shop
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 long = pytest.mark.long
 PLAN = """# Gift cards
 

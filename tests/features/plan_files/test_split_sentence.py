@@ -100,6 +100,7 @@ def test_title_of_a_sentence_has_no_secret_and_no_mention():
     assert token not in title
 
 
+@pytest.mark.slow
 async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as bench:
         code, said = await bench.split(SENTENCE)
@@ -130,6 +131,7 @@ async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, cap
         assert "shop/web#3 is the master issue" in said
 
 
+@pytest.mark.slow
 async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
     async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as bench:
         await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=WEB)

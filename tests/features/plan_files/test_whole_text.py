@@ -26,6 +26,8 @@ from tests.features.split.split_harness import FIRST, WAZAA, SplitHarness, long
 from tests.replica.harness import build_test_policy
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CODE = "".join(f"RATE_{number} = {'1' * 200}\n" for number in range(400))
 TASK = f"## Measure\n\nUse Vec<Rate> in meter/__init__.py, as in #2.\n\n```python\n{CODE}```"
 FILE = f"---\nowner: @anna\n---\n# Speed\n\nSee how fast agents are.\n\n{TASK}\n\n## Colours\n\nAll is blue."

@@ -13,6 +13,8 @@ from tests.features.plan_lines.lines_harness import HERE, Plan
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 WAYS = pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.mark.long)])
 
 
@@ -120,6 +122,7 @@ def test_auto_tick_skips_a_line_that_also_names_an_open_or_unknown_issue(other: 
     assert plan.now == text
 
 
+@pytest.mark.guard
 def test_plan_line_saying_solved_by_an_issue_is_ticked_only_after_approval() -> None:
     plan = Plan()
     text = (
@@ -135,6 +138,7 @@ def test_plan_line_saying_solved_by_an_issue_is_ticked_only_after_approval() -> 
     assert plan.now == ticked(text, "One")
 
 
+@pytest.mark.guard
 def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     plan = Plan()
     plan.say("docs --tick")
@@ -144,6 +148,7 @@ def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     assert "no longer has maintain rights" in plan.harness.list_reply_texts(HERE)[-1]
 
 
+@pytest.mark.guard
 def test_approver_may_remove_edits_from_a_proposed_diff_but_not_reword_lines() -> None:
     plan = Plan()
     plan.close(plan.first)

@@ -19,6 +19,8 @@ from tests.features.polling.restore_harness import CHORE, PLAN, WAZAA, Laptop
 from tests.features.standing_back.harness import Installation
 from tests.features.weeks.people import list_outcome_reactions
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 
 

@@ -21,6 +21,8 @@ from tests.features.polling.away_harness import fail_github_calls
 from tests.features.polling.harness import POLL_ROUND_MS
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 RARELY = PollingSettings(active=Duration(MINUTE))
 """Hours pass quickly with it."""

@@ -23,6 +23,8 @@ from tests.features.runs.run_harness import PROFILE, RunHarness
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 NIGHT = 10 * HOUR
 BROKEN = GitHubAnswer(502, {}, None)
 
@@ -97,6 +99,7 @@ def test_issue_is_not_assigned_while_polls_of_its_closed_blockers_repository_fai
     assert "stale" not in laptop.call("ada", Ready())
 
 
+@pytest.mark.guard
 def test_runner_may_not_push_after_a_sleep_until_the_plan_is_polled_again():
     laptop = Laptop()
     job = laptop.job()

@@ -16,6 +16,8 @@ from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 Step = Callable[[ReplicaHarness], object]
 
 

@@ -13,6 +13,8 @@ from tests.features.polling.away_harness import fail_github_calls
 from tests.features.polling.changes_harness import COMMAND, FLUENCE, USES, WAZAA
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LIST = "/installation/repositories"
 

@@ -22,6 +22,8 @@ from bot.vocabulary import DAY, FOREVER, HOUR, Language
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
 LINK, BLOCKED = f"/ecos blocked by {OTHER}", (CHORE, "depends-on", OTHER)
 LINES = "- [ ] Load tests\n- [ ] Alerts\n"
@@ -137,6 +139,7 @@ def test_late_link_command_is_refused_if_either_issue_was_closed_since(laptop, c
     assert "has been closed since" in laptop.refusal(CHORE)
 
 
+@pytest.mark.guard
 def test_late_waive_command_is_refused_if_a_commit_was_pushed_after_it(laptop):
     laptop.tell(PULL, LINK)
     laptop.leave().write(PULL, "/ecos waive")
@@ -251,6 +254,7 @@ def test_a_command_that_was_edited_before_it_was_read_gets_one_reply(laptop):
     assert "edited before I could read its commands" in reply
 
 
+@pytest.mark.guard
 def test_late_command_of_a_stranger_gets_no_reply_with_a_user_token():
     laptop = Laptop()
     laptop.leave().write(CHORE, "/ecos status", "stranger")

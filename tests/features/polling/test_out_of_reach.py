@@ -31,6 +31,8 @@ from tests.lab.sandbox.client import set_block_reason
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulatedProcess
 
+pytestmark = pytest.mark.slow
+
 STORY = """
 name: reach
 ecosystem:

@@ -18,6 +18,8 @@ from tests.features.runs.run_harness import start_polling
 from tests.features.split.changed_plans_harness import LAST, PLAN
 from tests.features.split.split_harness import HERE
 
+pytestmark = pytest.mark.slow
+
 
 def postpone_turns(harness, monkeypatch):
     monkeypatch.setattr(PollSchedule, "compute_next_items_poll", lambda _, after: Instant(after + HOUR))

@@ -37,6 +37,8 @@ from tests.features.polling.own_writes_harness import (
 )
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 KINDS = {"comment-created", "reaction-created", "label-added", "sub-issue-added", "blocker-added"}
 
 
@@ -202,6 +204,7 @@ def test_token_owner_can_edit_a_proposal_and_approve_it_with_a_thumbs_up() -> No
     assert (closed.count("ecos:by"), closed.count("Written by ecos")) == (1, 1)
 
 
+@pytest.mark.guard
 def test_agent_filed_issues_and_ecos_replies_do_not_count_as_the_token_owners_text() -> None:
     harness = PollingAgentHarness()
     harness.comment("anna", CHORE, "Use SQLite.")
@@ -219,6 +222,7 @@ def test_agent_filed_issues_and_ecos_replies_do_not_count_as_the_token_owners_te
     assert not told["untrusted"]
 
 
+@pytest.mark.guard
 def test_commands_of_people_without_triage_rights_cause_no_write_with_a_user_token() -> None:
     harness = PollingHarness("anna")
     before = [*harness.iter_app_writes()]
@@ -229,6 +233,7 @@ def test_commands_of_people_without_triage_rights_cause_no_write_with_a_user_tok
     assert len(harness.heard_from("rita")) == 2
 
 
+@pytest.mark.guard
 def test_commands_are_ignored_in_repositories_where_the_token_owner_cannot_push() -> None:
     harness = PollingHarness("anna")
     harness.act(acts.SetRole("anna", FLUENCE, "tom", Permission.ADMIN))

@@ -43,6 +43,7 @@ def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up
     assert plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items == pace.quiet
 
 
+@pytest.mark.slow
 def test_polling_slows_down_after_its_hourly_request_budget(monkeypatch: pytest.MonkeyPatch) -> None:
     def count_requests(budget: int) -> int:
         monkeypatch.setattr(worker, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)

@@ -25,6 +25,8 @@ from bot.vocabulary import DAY, RepoName
 from tests.choice import mark_long_except
 from tests.features.polling.restore_harness import CHORE, GUIDE, LINES, PLAN, QUESTION, TOUR, WAZAA, Laptop
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 WAYS = pytest.mark.parametrize(
     ("way", "loss"),

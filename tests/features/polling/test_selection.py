@@ -13,6 +13,8 @@ from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 STORY = (
     ECOSYSTEM.replace("gerivdb/DevTools:\n", "gerivdb/DevTools:\n      fork: true\n")
     .replace("gerivdb/Extension:\n", "gerivdb/Extension:\n      archived: true\n")

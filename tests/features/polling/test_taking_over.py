@@ -27,6 +27,8 @@ from tests.features.polling.own_writes_harness import (
 )
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     "polling", mark_long_except([PollingSettings(), SLOW_POLLING], SLOW_POLLING), ids=["polling", "webhooks"]

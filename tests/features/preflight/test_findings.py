@@ -32,6 +32,7 @@ def list_github_warnings(desk):
     return others
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "words"),
     [
@@ -50,6 +51,7 @@ def test_rule_that_forbids_the_merge_is_found_without_a_write(settings, words):
     assert all(words in warning for warning in warnings)
 
 
+@pytest.mark.slow
 def test_free_plans_refusal_to_show_rules_is_no_finding():
     store = build_store(visibility=Visibility.PRIVATE, required_approvals=1)
     users = {key: replace(user, free=True) for key, user in store.users.items()}
@@ -57,6 +59,7 @@ def test_free_plans_refusal_to_show_rules_is_no_finding():
     assert list_github_warnings(desk) == []
 
 
+@pytest.mark.slow
 def test_token_without_the_workflow_scope_gets_the_command_that_adds_it():
     desk = MergeHarness(polls=True, store=replace(build_store(), token_scopes=("repo",)))
     (warning,) = list_github_warnings(desk)
@@ -78,6 +81,7 @@ def test_only_the_operator_sees_the_agent_with_its_limits():
     assert Visitor(harness, "tom").send("GET", locate_page(harness)).status_code == 403
 
 
+@pytest.mark.slow
 def test_runner_of_a_single_issue_is_no_agent_for_the_plan():
     harness = RunHarness(parts=2)
     harness.job(plan=None, issue=harness.issue)

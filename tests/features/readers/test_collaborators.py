@@ -27,6 +27,8 @@ from tests.features.readers.account import (
 )
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 CORE = RepoName("noor", "core")
 APP = RepoName("noor", "app")
 

@@ -10,6 +10,8 @@ from bot.lab.sandbox import acts
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN = "WAZAA#29"
 THEIRS = "Depends on #30, I say."
 

@@ -22,6 +22,8 @@ from tests.choice import mark_long_except
 from tests.orchestrator.decider import ANNA, PLAN, WAZAA, Decider
 from tests.state.logs import START
 
+pytestmark = pytest.mark.slow
+
 FEW, MANY = 20, 1_000
 WORDS = {Relation.PART_OF: "Part of", Relation.DEPENDS_ON: "Depends on", Relation.USES: "Uses"}
 

@@ -1,5 +1,7 @@
 """The roll-up is pinned once ecos is adopted, unless a person decides otherwise or an older GitHub has no pins."""
 
+import pytest
+
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
@@ -8,6 +10,8 @@ from bot.record.payload import Done
 from bot.vocabulary import CommentId
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings
+
+pytestmark = pytest.mark.slow
 
 PLAN, ECO, CHANGE = "WAZAA#29", "ECOYSTEM#236", "WAZAA#30"
 

@@ -38,6 +38,7 @@ def listed(text: str) -> int:
     return len(rows) + sum(map(int, re.findall(r"\n\n… and (\d+) more\n\n</details>", work)))
 
 
+@pytest.mark.slow
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("state", ItemState)
 @pytest.mark.parametrize("title", ["A title", "`@" * 100 + "é" * 500])
@@ -54,6 +55,7 @@ def test_rollup_of_2000_children_fits_in_a_comment_and_counts_the_omitted_rows(s
     assert listed(text) == 2_000
 
 
+@pytest.mark.slow
 def test_rollup_exceeds_the_comment_limit_when_truncation_is_disabled(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rollup, "take_rows_that_fit", lambda rows, share: [*rows])
     play = build_scene_with_plan()
@@ -109,6 +111,7 @@ def test_rollup_mentions_githubs_limit_of_100_sub_issues_when_it_is_exceeded() -
     assert "GitHub allows 100 sub-issues of one issue, so it does not show all 101." in play.shown()
 
 
+@pytest.mark.slow
 def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
@@ -227,6 +230,7 @@ _NODE = re.compile(r'  n\d+\["[^"\n\[\]]*"\]:::(open|done|blocked)')
 _EDGE = re.compile(r"  n\d+ --> n\d+")
 
 
+@pytest.mark.slow
 @given(st.lists(titles, min_size=1, max_size=6))
 def test_issue_title_cannot_inject_markers_mermaid_mentions_or_commands_into_the_rollup(found: list[str]) -> None:
     play = build_scene_with_plan(found[0])
@@ -269,6 +273,7 @@ def test_mermaid_graph_has_a_node_limit_and_counts_the_omitted_nodes() -> None:
     assert text.endswith("… and 61 more.")
 
 
+@pytest.mark.slow
 def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_closed() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
@@ -282,6 +287,7 @@ def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_clo
     assert "0 of 1 done · 0 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
+@pytest.mark.slow
 def test_graph_edge_between_two_children_appears_and_disappears_with_their_link() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
@@ -296,6 +302,7 @@ def test_graph_edge_between_two_children_appears_and_disappears_with_their_link(
     assert " --> " not in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
+@pytest.mark.slow
 def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
@@ -310,6 +317,7 @@ def test_links_stated_by_strangers_are_listed_as_unconfirmed_and_not_counted() -
     assert "%" not in text
 
 
+@pytest.mark.slow
 def test_rollup_language_follows_the_policy() -> None:
     harness = ReplicaHarness(policy=build_test_policy(language="fr"))
     harness.run_until_idle()
@@ -352,6 +360,7 @@ def test_burst_of_changes_causes_few_rollup_edits_and_the_final_state_is_shown()
     assert harness.state.saved_edit_count >= 40
 
 
+@pytest.mark.slow
 def test_each_change_causes_a_rollup_write_when_debouncing_is_disabled() -> None:
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(roll_up_gap=Duration(0))))
     harness.run_until_idle()
@@ -367,6 +376,7 @@ def writes(harness: ReplicaHarness) -> list[Effect]:
     return [deed for deed in harness.iter_app_writes() if deed.kind in ("comment-created", "comment-edited")]
 
 
+@pytest.mark.slow
 def test_long_status_reply_is_truncated_with_a_count_in_comments_but_not_in_the_terminal() -> None:
     play = build_scene_with_plan()
     for number in range(2, 402):

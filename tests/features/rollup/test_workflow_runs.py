@@ -5,6 +5,8 @@ The order of the webhooks does not matter, and only readers who may see a reposi
 
 from itertools import permutations
 
+import pytest
+
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import RunSnapshot
@@ -12,6 +14,8 @@ from bot.state.feature_tables.ci_runs import RunObserved, make_repository_item_i
 from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
 from tests.features.rollup.harness import PLAN, build_scene_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+
+pytestmark = pytest.mark.slow
 
 FAILING = "**Failing workflows**"
 

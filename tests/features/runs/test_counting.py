@@ -73,6 +73,7 @@ def test_resolved_merge_conflicts_do_not_count_toward_the_repair_limit(run):
     run.use_up_repairs()
 
 
+@pytest.mark.slow
 def test_pull_request_stays_the_agents_work_while_a_question_has_ended_its_claim(run):
     (issue,) = list_issues_closed_by(run.get_item_id(PULL), run.state)
     run.report("failure")
@@ -87,6 +88,7 @@ def test_conflict_that_recurs_without_a_new_commit_counts_toward_the_repair_limi
     assert run.count_repairs(run.conflict, pushes=False) == MAX_REPAIR_TURNS
 
 
+@pytest.mark.slow
 def test_resolved_conflict_does_not_reset_the_count_of_failed_ci_repairs(run):
     run.report("failure")
     assert run.repair()
@@ -94,6 +96,7 @@ def test_resolved_conflict_does_not_reset_the_count_of_failed_ci_repairs(run):
     assert run.count_repairs(lambda: run.report("failure")) == MAX_REPAIR_TURNS - 1
 
 
+@pytest.mark.slow
 def test_conflict_repair_counts_as_successful_even_if_its_push_fails_ci(run):
     run.conflict()
     job = run.job()
@@ -126,6 +129,7 @@ def test_repairs_requested_by_an_agent_always_count_toward_the_repair_limit(run,
     assert run.count_repairs(request) == MAX_REPAIR_TURNS
 
 
+@pytest.mark.slow
 def test_passing_fast_check_does_not_reset_the_repair_count_of_a_failing_slow_check(run):
     def report_both():
         run.report("success", "lint")
@@ -134,6 +138,7 @@ def test_passing_fast_check_does_not_reset_the_repair_count_of_a_failing_slow_ch
     assert run.count_repairs(report_both) == MAX_REPAIR_TURNS
 
 
+@pytest.mark.slow
 def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
     def pass_then_fail():
         run.report("success")
@@ -165,6 +170,7 @@ def test_outsider_or_bot_cannot_reset_the_exhausted_repair_limit(run, writer):
     assert (run.next().job, run.need) == (None, "turns")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wait", ["stop", "question"])
 def test_repair_command_resumes_a_run_that_was_stopped_or_waits_for_an_answer(run, wait):
     run.report("failure")
@@ -212,6 +218,7 @@ def test_run_held_at_the_repair_limit_is_released_when_ci_passes(run):
     run.use_up_repairs()
 
 
+@pytest.mark.slow
 def test_run_held_by_a_closed_pull_request_is_released_when_it_is_reopened(run):
     run.act_and_settle(acts.CloseIssue, "anna", PULL)
     assert (run.next().job, run.need) == (None, "rejected")
@@ -234,6 +241,7 @@ def test_run_held_at_the_repair_limit_resumes_when_the_base_branch_is_fixed(run)
     assert run.job().needs_repair == ("base-fixed",)
 
 
+@pytest.mark.slow
 def test_run_stopped_by_a_person_stays_stopped_when_ci_passes(run):
     run.comment_and_settle("anna", PULL, "/ecos stop")
     run.report("success")

@@ -14,12 +14,15 @@ from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def read_brief(harness):
     audience = Audience(harness.state, harness.history.get_text, "", None, harness.now)
     return "\n".join(describe_entry(need, audience) for need in list_needs(audience, NO_LIVE_FACTS))
 
 
+@pytest.mark.guard
 def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_does_it():
     harness = JointHarness()
     dependent = harness.add(WEB, harness.issue)

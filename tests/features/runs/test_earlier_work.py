@@ -17,6 +17,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 
 def join_next_issue(crew, summary, *notes):
     """Let an agent do the next issue or repair, and return the full name of its pull request."""
@@ -121,6 +123,7 @@ def test_long_summary_is_cut_and_old_notes_are_counted_so_that_short_texts_stay_
     assert context["left_out"] == {"earlier_work": 2}
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("is_shared", [False, True])
 def test_texts_of_a_private_blocker_reach_the_prompt_only_with_share_code(is_shared):
     group = [[f"gerivdb/{API}", f"gerivdb/{WEB}"]]

@@ -9,6 +9,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 PULL = f"WAZAA#{NUMBER}"
 
@@ -23,6 +25,7 @@ def test_refused_changes_use_up_attempts_and_the_last_attempt_is_flagged() -> No
     assert (row.ending, row.exact_ending) == (AgentAttemptEnding.TESTS_FAILED, "refused")
 
 
+@pytest.mark.guard
 def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=5)

@@ -21,6 +21,7 @@ def describe_runner(harness):
     return [*_render_profile(profile)][-1]
 
 
+@pytest.mark.slow
 def test_status_says_whether_a_runner_asks_for_work():
     harness = RunHarness()
     harness.deliver(harness.job())
@@ -47,12 +48,14 @@ def test_reached_daily_limit_comes_with_the_command_that_raises_it():
     assert describe_runner(harness) == HELD_UP
 
 
+@pytest.mark.slow
 def test_status_does_not_say_that_a_busy_runner_waits():
     harness = RunHarness()
     harness.job()
     assert describe_runner(harness) == "  runner: busy"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cause", ["pause", "missing program"])
 def test_status_names_what_holds_up_the_runner_in_the_words_of_the_dry_run(cause):
     harness = RunHarness()
@@ -66,6 +69,7 @@ def test_status_names_what_holds_up_the_runner_in_the_words_of_the_dry_run(cause
     assert (explanation, runner) == (f"  {message}", HELD_UP)
 
 
+@pytest.mark.slow
 def test_failing_base_shows_in_the_status_and_its_advice_follows_the_counts():
     harness = RunHarness()
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
@@ -74,6 +78,7 @@ def test_failing_base_shows_in_the_status_and_its_advice_follows_the_counts():
     assert "fails its set-up or tests. The runner tests that branch again" in message
 
 
+@pytest.mark.slow
 def test_failing_base_on_which_no_issue_waits_does_not_hold_up_the_runner():
     harness = RunHarness()
     only_issue = "FLUENCE#20"
@@ -86,6 +91,7 @@ def test_failing_base_on_which_no_issue_waits_does_not_hold_up_the_runner():
     assert describe_runner(harness) == "  runner: waits for work"
 
 
+@pytest.mark.slow
 def test_each_profile_is_held_up_by_a_base_that_failed_for_both_at_one_issue():
     harness = RunHarness()
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
@@ -111,6 +117,7 @@ def test_status_marks_a_cost_that_is_only_assumed():
     assert harness.listing().profiles[0].assumed_dollars == 0
 
 
+@pytest.mark.slow
 def test_issue_with_open_parts_is_not_counted_as_in_progress():
     harness = RunHarness()
     harness.job()
@@ -120,6 +127,7 @@ def test_issue_with_open_parts_is_not_counted_as_in_progress():
     assert harness.next(3).message == "Nothing can start: 2 in progress or in review."
 
 
+@pytest.mark.slow
 def test_reported_time_of_reading_follows_the_polls_of_an_active_repository():
     harness = start_polling()
     contact = harness.replica.contact
@@ -129,6 +137,7 @@ def test_reported_time_of_reading_follows_the_polls_of_an_active_repository():
     assert harness.replica.build_polling_report()["read_until"] == last_poll
 
 
+@pytest.mark.slow
 def test_status_explains_a_pause_in_the_words_of_the_dry_run():
     harness = RunHarness(2)
     for _ in harness.issues:

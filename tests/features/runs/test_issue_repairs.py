@@ -1,8 +1,12 @@
 """A request for changes on one issue of a joint pull request is that issue's repair."""
 
+import pytest
+
 from bot.features.claims.tools import arguments as tools
 from bot.record.clients import AgentAttemptEnding
 from tests.features.runs.joint_harness import JointHarness, get_short_item_name
+
+pytestmark = pytest.mark.slow
 
 
 def join_three():

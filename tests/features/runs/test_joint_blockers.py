@@ -8,6 +8,8 @@ from bot.work.joint import can_begin_in_joint_run, map_issues_to_joint_plans
 from bot.work.status import build_work_for_readers
 from tests.features.runs.joint_harness import API, JointHarness
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def crew():

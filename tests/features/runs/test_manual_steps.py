@@ -17,6 +17,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.requests_harness import STRICT
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
+pytestmark = pytest.mark.slow
+
 
 def mark(harness, issue):
     harness.act_and_settle(acts.AddLabel, "anna", issue, MANUAL_STEP_LABEL)
@@ -28,6 +30,7 @@ def list_needed(harness, rule):
     return [entry.item for entry in read_needs(harness) if entry.rule is rule]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("policy", [{}, {"policy": STRICT}], ids=["no-label-required", "strict"])
 def test_no_agent_gets_a_manual_step_even_after_a_request_to_run_it(policy):
     harness = RunHarness(**policy)

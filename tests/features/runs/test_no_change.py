@@ -20,6 +20,8 @@ from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 
+pytestmark = pytest.mark.slow
+
 REASON = "Already done: <b>round()</b> does it."
 
 
@@ -141,6 +143,7 @@ def test_unchanged_issues_do_not_count_against_the_limit_of_open_questions():
     ask_in_next_job(harness, "Grams or kilograms?")
 
 
+@pytest.mark.guard
 def test_review_quotes_the_reason_and_lets_only_a_person_with_rights_confirm(capsys):
     harness, _ = run_past_unchanged_issue()
     path = f"/review/gerivdb/{harness.plan.replace('#', '/')}"

@@ -9,6 +9,8 @@ from bot.state.feature_tables.claims import CLAIMS, ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 PULL = f"WAZAA#{NUMBER}"
 
 

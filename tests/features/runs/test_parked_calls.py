@@ -11,6 +11,8 @@ from bot.state.views import list_parked_causes
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def park_call(send_call, monkeypatch):
     """Send a call whose decision is too large for the log."""
@@ -59,6 +61,7 @@ def test_slot_goes_on_when_the_claim_of_a_parked_ending_has_expired(monkeypatch)
     assert harness.job().item.endswith(harness.issues[1])
 
 
+@pytest.mark.guard
 def test_real_cost_replaces_the_assumed_one_while_the_ending_stays_parked(monkeypatch):
     harness = RunHarness()
     harness.limit(dollars=5)
@@ -86,6 +89,7 @@ def test_dry_run_says_that_it_skips_an_issue_with_a_parked_call(monkeypatch):
     assert "ecos parked retry" in preview.message
 
 
+@pytest.mark.guard
 def test_slot_goes_on_when_the_late_cost_is_parked_too(monkeypatch):
     harness = RunHarness()
     job = harness.job(lasting=300)

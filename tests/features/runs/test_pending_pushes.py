@@ -13,6 +13,8 @@ from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.runs.joint_harness import API, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE, WAZAA, RunHarness
 
+pytestmark = pytest.mark.slow
+
 
 def announce_and_fail(harness, job, commit, *, broke_off=False):
     work = runs.PushedWork(branch="ecos/work", commit=commit, summary="Done.")

@@ -26,6 +26,8 @@ from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_
 from tests.features.runs.run_harness import WAZAA
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PULL = "WAZAA#200"
 TABLE = "create table users\ncommit\n"
 INDEX = "add an index on names\nanalyze it\ncommit\n"
@@ -105,6 +107,7 @@ class Morning(JointHarness):
         return self.ask(ListMerge(self.plan, only_request=True)).request[0].note
 
 
+@pytest.mark.guard
 def test_issue_is_out_exactly_while_later_commits_have_undone_its_work():
     morning = Morning()
     for text, is_removed in [
@@ -253,6 +256,7 @@ def test_merge_right_after_a_revert_names_the_issue_and_waits_for_the_descriptio
     )
 
 
+@pytest.mark.guard
 def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
     morning = Morning()
     body = f"Part of gerivdb/{morning.plan}\n\nBlocks gerivdb/{PULL}"
@@ -266,6 +270,7 @@ def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
     assert morning.is_open("WAZAA#300")
 
 
+@pytest.mark.guard
 def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
     pinned = PinnedPull(morning.get_item_id(PULL), morning.revert(), "main")
@@ -384,6 +389,7 @@ def test_reworded_revert_of_a_dropped_issue_lets_the_rest_merge_without_another_
     assert morning.ask(ListMerge(morning.plan)).pulls
 
 
+@pytest.mark.guard
 def test_repair_that_is_left_of_a_dropped_issue_keeps_the_pull_request_out():
     morning = Morning()
     morning.push({"more": "sorted\n"}, f"Repair: {morning.index_message}")

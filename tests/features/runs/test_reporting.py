@@ -22,6 +22,8 @@ from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 
 

@@ -20,6 +20,8 @@ from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.requests_harness import LABEL, STRICT
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
+pytestmark = pytest.mark.slow
+
 
 def preview(harness, who="terminal", profile=PROFILE, **more):
     asked = runs.Next(profile, "dry-run", **more)
@@ -30,6 +32,7 @@ def start(harness, who, **more):
     return harness.run(harness.request(build_grant(who), harness.build_next_request(**more))).job
 
 
+@pytest.mark.guard
 def test_issue_requested_by_the_operator_runs_without_the_required_label():
     harness = RunHarness(2, policy=STRICT)
     assert harness.next().job is None
@@ -55,6 +58,7 @@ def test_issue_requested_by_the_operator_runs_although_the_agent_once_gave_it_ba
     assert harness.ask(next_request).job is not None
 
 
+@pytest.mark.guard
 def test_issue_named_by_an_agent_still_needs_the_required_label():
     harness = RunHarness(policy=STRICT)
     assert INSPECT.right is REQUEST.right is CallerRight.TERMINAL
@@ -73,6 +77,7 @@ def test_removing_the_label_cancels_the_operators_run_request():
     assert harness.next().job is None
 
 
+@pytest.mark.guard
 def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_version():
     harness = RunHarness(policy=STRICT)
     wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
@@ -91,6 +96,7 @@ def test_run_request_approves_outsider_text_only_with_the_digest_of_the_current_
     assert harness.job(plan=None, issue=wish).title == "A wish"
 
 
+@pytest.mark.guard
 def test_approval_that_an_edit_overtakes_on_its_way_to_the_log_approves_nothing():
     harness = RunHarness(policy=STRICT)
     wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
@@ -106,6 +112,7 @@ def test_approval_that_an_edit_overtakes_on_its_way_to_the_log_approves_nothing(
     assert harness.ask(runs.Inspect(wish)).issues[0].unapproved
 
 
+@pytest.mark.guard
 def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approval():
     harness = start_polling()
     wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")

@@ -24,6 +24,7 @@ from tests.replica.harness import build_test_policy, parse_issue_name
 long = pytest.mark.long
 
 
+@pytest.mark.slow
 def test_delivered_issue_is_in_review_and_its_merge_starts_the_dependent_issue() -> None:
     harness = RunHarness()
     later = harness.part(repo="FLUENCE", body=f"Depends on gerivdb/{harness.issue}")
@@ -63,6 +64,7 @@ def test_exhausted_attempts_ask_a_person_and_a_maintainers_answer_allows_more() 
     assert not harness.end(job, AgentAttemptEnding.NO_CHANGE).asked
 
 
+@pytest.mark.slow
 def test_failed_checks_and_change_requests_start_repair_jobs_in_any_slot() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
@@ -98,6 +100,7 @@ def test_merge_conflict_alone_starts_a_repair_job() -> None:
     assert harness.next().job is None
 
 
+@pytest.mark.slow
 def test_issue_whose_pull_request_a_person_closed_is_retried_only_after_a_comment() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
@@ -193,6 +196,7 @@ def test_runner_takes_only_issues_with_the_required_label_and_matching_skills() 
     assert harness.job(3, skills=("Rust",)).item == f"gerivdb/{harness.issue}"
 
 
+@pytest.mark.slow
 def test_slot_resumes_its_attempt_after_a_restart_and_a_repeated_end_counts_once() -> None:
     harness = RunHarness(2)
     job = harness.job()

@@ -28,6 +28,8 @@ from tests.features.runs.joint_harness import API, APP, WEB, JointHarness, get_s
 from tests.features.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 both_ways = pytest.mark.parametrize("polls", mark_long_except([False, True], True), ids=["webhooks", "polling"])
 
 
@@ -110,6 +112,7 @@ def test_sub_plan_unblocks_dependents_once_all_its_issues_are_in_the_joint_pull_
     assert not list(find_merge_dependencies(crew.get_item_id(pull), build_work_for_readers(crew.state, None)))
 
 
+@pytest.mark.guard
 def test_open_pull_request_limit_does_not_block_commits_to_an_existing_joint_pull_request():
     crew, _, _ = start_chain()
     crew.limit(open_pull_requests=1)

@@ -19,6 +19,8 @@ from bot.features.sessions.yjs.edit import AcceptedEdit, EditContentEraser, unpa
 from bot.features.sessions.yjs.update import YjsInsertion, YjsUpdate, decode_update, encode_update
 from tests.features.sessions.writers import NOW, Writer, canonicalize_update, merge_into_new_document, snapshot_document
 
+pytestmark = pytest.mark.slow
+
 
 def converges(seed: int) -> None:
     """Three writers move among three replicas, which get some updates of the others, late and twice."""

@@ -20,6 +20,8 @@ from tests.cli.living import WAZAA, open_live_sandbox, run_bot_in_sandbox, wait_
 from tests.clients.with_pycrdt import Client, open_websocket
 from tests.features.sessions.served import SessionHarness, build_story_yaml, open_session_harness
 
+pytestmark = pytest.mark.slow
+
 Replica = tuple[asyncio.Runner, SessionHarness]
 
 
@@ -76,6 +78,7 @@ async def test_websocket_accepts_the_token_as_header_subprotocol_or_query_parame
         assert await status(url + wrong) == 401
 
 
+@pytest.mark.guard
 @in_a_session
 async def test_revoked_agent_can_no_longer_read_write_or_connect(ecos: SessionHarness) -> None:
     await ecos.add("gone")
@@ -117,6 +120,7 @@ async def test_connected_reader_gets_no_more_notes_once_the_repository_becomes_p
     await make(Visibility.PUBLIC)
 
 
+@pytest.mark.guard
 @in_a_session
 async def test_agent_without_triage_rights_can_read_but_not_edit_a_session(ecos: SessionHarness) -> None:
     ada, adding, deleting = [await ecos.editor(editor) for editor in ("ada", "reader", "reader")]
@@ -169,6 +173,7 @@ async def test_notes_from_tool_calls_and_issue_comments_reach_connected_editors(
     assert {note["by"]: note["text"] for note in ada.notes.values()} == {"bob": "by tool", "@anna": "by comment"}
 
 
+@pytest.mark.guard
 @in_a_session
 async def test_edits_are_stored_when_a_new_client_disconnects_right_after_sending_them(ecos: SessionHarness) -> None:
     ada = Client("ada", ecos.tokens["ada"])

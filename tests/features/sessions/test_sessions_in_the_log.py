@@ -39,6 +39,8 @@ from tests.messaging.heard import parse_events, request_events
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CHORE, ONE, TWO = "WAZAA#31", SessionId("00000001"), SessionId("00000002")
 OTHER, MOVED = "FLUENCE#20", "FLUENCE#21"
 

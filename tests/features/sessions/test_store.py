@@ -14,7 +14,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from tests.features.sessions.writers import NOW
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 NAME = SessionId("1f0c7a2e")
 
 

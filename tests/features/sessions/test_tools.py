@@ -22,6 +22,8 @@ from bot.features.sessions.yjs.store import EditStore
 from bot.messaging.events.formats import format_timestamp
 from tests.features.claims.harness import AgentHarness
 
+pytestmark = pytest.mark.slow
+
 PLAN = "WAZAA#29"
 
 

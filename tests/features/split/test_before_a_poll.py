@@ -13,6 +13,8 @@ from tests.features.polling.harness import PollingHarness
 from tests.features.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
 from tests.features.split.split_harness import HERE, WAZAA, start_with_split_proposal
 
+pytestmark = pytest.mark.slow
+
 
 class Laptop(PollingHarness):
     def run(self, *words):

@@ -9,6 +9,8 @@ from bot.vocabulary import Permission
 from tests.features.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
 from tests.features.split.split_harness import HERE, WAZAA, start_with_split_proposal
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 MARK_OF_FILE = f"\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o -->"
 

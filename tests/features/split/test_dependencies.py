@@ -14,6 +14,8 @@ from bot.vocabulary import Permission
 from tests.features.split.split_harness import HERE, WAZAA, SplitHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 COPY, COMPARE, DELETE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"
 LINES = f"- [ ] {COPY}\n- [ ] {COMPARE}\n- [ ] {DELETE}\n"
@@ -45,6 +47,7 @@ def list_rows(world):
     return [(*row.items, row.ticked) for row in comment.parse_dependencies(world.proposal().body)]
 
 
+@pytest.mark.guard
 def test_split_links_existing_issues_in_plan_order_where_the_approver_may_write_until_undone():
     world = plan_existing_issues(ORDERED)
     assert list_rows(world) == [(COMPARE, COPY, True), (DELETE, COMPARE, True)]

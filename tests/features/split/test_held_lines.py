@@ -7,6 +7,8 @@ from tests.features.split.changed_plans_harness import PLAN
 from tests.features.split.shapes_of_plans_harness import read_needs
 from tests.features.split.split_harness import HERE, start_with_split_proposal
 
+pytestmark = pytest.mark.slow
+
 
 def list_unticked(world):
     return [issue.key for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).unticked_issues]

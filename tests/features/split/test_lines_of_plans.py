@@ -9,6 +9,8 @@ from tests.features.plan_lines.lines_harness import Plan
 from tests.features.polling.harness import PollingHarness
 from tests.features.split.split_harness import HERE, start_with_split_proposal
 
+pytestmark = pytest.mark.slow
+
 NESTED = """- [ ] Gift cards
   - [ ] Write tests
   - [ ] FLUENCE#20

@@ -23,6 +23,8 @@ from tests.features.split.split_harness import (
 )
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 PHASES = "## Phase 1\n- [ ] Add half\n## Phase 2\n- [ ] {}\n## Phase 3\n- [ ] Show it"
 PLAN = PHASES.format("Release (manual)")
 PROSE = "First add a function for halves. Then publish version two. After that, show it on the page."
@@ -110,6 +112,7 @@ def test_edit_of_the_proposal_keeps_sets_or_removes_the_mark(edit, labels):
     assert ["manual-step" in list_labels(world, issue) for issue in world.filed()] == labels
 
 
+@pytest.mark.guard
 def test_approval_is_refused_if_the_field_manual_is_neither_yes_nor_no():
     world = start_with_split_proposal(PLAN)
 

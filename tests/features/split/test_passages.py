@@ -53,6 +53,7 @@ def propose(*issues):
     return start_with_crew_answer(answer, PLAN)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ending", ["", "\n\n```\nopen"], ids=["plain", "open fence"])
 def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     world = propose(replace(MEASURE, body=MEASURE.body + ending))
@@ -72,6 +73,7 @@ def test_filed_issue_has_its_passage_intact_and_nothing_in_it_is_live(ending):
     assert world.counts()[1] == 0
 
 
+@pytest.mark.slow
 def test_passage_is_not_copied_where_readers_may_not_see_the_plan():
     world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
@@ -148,6 +150,7 @@ def test_fifty_long_issues_fit_into_one_comment_and_are_filed_by_one_approval():
     assert ["rate = count" in issue.body for issue in world.filed()] == [True] * 50
 
 
+@pytest.mark.slow
 def test_split_beyond_the_limit_is_refused_and_proposes_nothing():
     world = propose_many(MAX_PROPOSED_ISSUES + 1)
 
@@ -171,6 +174,7 @@ def test_task_whose_words_a_proposal_may_not_show_is_filed_with_them():
     assert [words in issue.body for issue in world.filed()] == [True, False]
 
 
+@pytest.mark.slow
 def test_ticked_tasks_with_their_details_are_one_remark():
     plan = "- [ ] Paint\n- [x] Sand\n  With fine paper.\n\n- [x] Wash\n  With soap.\n"
     text = start_with_split_proposal(plan).proposal().body
@@ -183,11 +187,13 @@ def test_comparison_that_looks_like_a_quote_keeps_its_sign():
     assert marked == "- > [untrusted quote] >= 75: green\n\n> [untrusted quote] Said"
 
 
+@pytest.mark.slow
 def test_one_issue_for_a_plan_of_two_repositories_names_the_one_that_gets_nothing():
     plan = "## Context\n\nPlants dry out. Compute the date in WAZAA, and show it in FLUENCE.\n"
     assert "Nothing is proposed for FLUENCE" in start_with_split_proposal(plan).proposal().body
 
 
+@pytest.mark.slow
 def test_repository_whose_issue_the_plan_lists_is_not_said_to_get_nothing():
     plan = "- [ ] FLUENCE#20\n- [ ] Compute the date\n"
     world = start_with_split_proposal(plan)

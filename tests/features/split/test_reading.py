@@ -17,6 +17,8 @@ from bot.text.credential_files import is_likely_credential_path, redact_file_for
 from bot.vocabulary import Duration, RepoName
 from tests.features.split.reading_harness import World, propose
 
+pytestmark = pytest.mark.slow
+
 PUBLIC_PLAN, PRIVATE_PLAN = "WAZAA#29", "Vault#7"
 JOINED = [["gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner"]]
 TOKEN = "ghp_" + "a1B2" * 9
@@ -28,6 +30,7 @@ def ask_files(lookup, repository, path="", words=""):
     return LookupQuestion(lookup, dump_prompt_json(FileQuestion(repository, path, words)))
 
 
+@pytest.mark.guard
 def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_private_code():
     world = World()
     world.write("Vault", {"fees.py": FEES})
@@ -69,6 +72,7 @@ def test_planner_reads_a_pinned_commit_and_member_comments_but_no_secrets_or_pri
     assert "could see neither" not in proposal
 
 
+@pytest.mark.guard
 def test_planner_finds_no_private_issue_hidden_text_or_unapproved_text_of_an_outsider():
     world = World()
     by_member = world.create_issue("anna", "WAZAA", "Draw gift cards", "In blue. <!-- unseen -->")
@@ -137,6 +141,7 @@ def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_
     assert "ECOS_LLM_READS_CODE=true" in proposal
 
 
+@pytest.mark.guard
 def test_private_code_never_reaches_a_public_plan_or_issue_even_with_code_sharing():
     world = World(trust=JOINED, share_code=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES, "README.md": "Our margin."})
@@ -194,6 +199,7 @@ def test_revising_a_split_cannot_move_private_identifiers_or_paths_to_a_public_i
     assert "N1: It may quote code" in world.list_reply_texts(PRIVATE_PLAN)[-1]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("is_shared", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_planner_reads_another_private_repository_only_with_the_share_code_setting(is_shared):
     world = World(trust=JOINED, share_code=JOINED if is_shared else [])
@@ -235,6 +241,7 @@ class RestartedWorld(World):
         return (Step("planner", dump_prompt_json(finished.proposal)),), finished
 
 
+@pytest.mark.guard
 def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
     world = RestartedWorld(trust=JOINED)
     world.write("Vault", {"pricing/fees.py": FEES})

@@ -11,6 +11,8 @@ from bot.vocabulary import Instant
 from tests.features.split.shapes_of_plans_harness import read_issues, read_needs
 from tests.features.split.split_harness import HERE, SplitHarness, start_with_split_proposal
 
+pytestmark = pytest.mark.slow
+
 long = pytest.mark.long
 
 TABLES = """---

@@ -33,7 +33,10 @@ from tests.features.split.split_harness import (
 )
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
 
+
+@pytest.mark.guard
 def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors_permission() -> None:
     world = SplitHarness()
     plan = world.create_issue("anna", "WAZAA", "Speed", "- [ ] Load tests")
@@ -302,6 +305,7 @@ def test_split_can_be_edited_filed_and_undone_when_polling_with_a_user_token() -
     assert [laptop.world.store.issues[issue].open for issue in (first, second)] == [True, False]
 
 
+@pytest.mark.guard
 def test_plan_written_by_an_outsider_is_not_sent_to_a_model() -> None:
     world = SplitHarness()
     plan = world.create_issue("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")

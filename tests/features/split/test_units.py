@@ -32,6 +32,7 @@ Also:
 """
 
 
+@pytest.mark.slow
 def test_filed_units_are_all_the_work_and_a_second_split_proposes_only_a_new_line():
     world = start_with_split_proposal(PLAN)
     assert "loans/__init__.py" in read_issues(world)[0].body
@@ -128,6 +129,7 @@ def test_task_with_other_work_stays_ticked_although_its_new_file_exists():
     assert "N1 creates `a.py`" in world.tell("/ecos split")
 
 
+@pytest.mark.slow
 def test_prose_of_a_private_plan_stays_out_of_a_public_issue():
     world = SplitHarness(policy=build_test_policy(trust=[["gerivdb/WAZAA", "gerivdb/FLUENCE"]]))
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))

@@ -43,6 +43,7 @@ def section(text, title):
     return text.partition(f"### {title}\n")[2].partition("\n###")[0]
 
 
+@pytest.mark.slow
 def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_evidence():
     verdicts = (
         LeftOut("T1", "It is there.", Verdict.DONE, ("WAZAA:bench/load.py:12", "WAZAA:gone.py")),
@@ -129,6 +130,7 @@ def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
     assert revised.left_out == (LeftOut("T5", "Later"), done)
 
 
+@pytest.mark.slow
 def test_split_instruction_revises_the_proposal_including_manual_edits():
     first = Proposal((FIRST, SECOND), (LeftOut("T3", "Which pager?", Verdict.QUESTION),))
     added = replace(THIRD, quote="use the team's pager")
@@ -187,6 +189,7 @@ def test_split_approval_is_refused_if_the_target_repository_disabled_issues():
     assert world.filed() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reads_code", [False, pytest.param(True, marks=long)])
 def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(reads_code):
     world = CodeWorld(reads_code=reads_code)

@@ -63,6 +63,7 @@ def changed(**changes: Any) -> Proposal:
     return Proposal((SECOND, replace(FIRST, **changes)), ())
 
 
+@pytest.mark.slow
 def test_open_plan_lines_exclude_ticked_lines_and_issue_references(world: World) -> None:
     lines = list_lines_without_work(world.plan, world.audience())
 
@@ -193,6 +194,7 @@ def test_validation_error_does_not_echo_a_malformed_key_from_the_model(world: Wo
     assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem("", ProposalFlaw.MALFORMED)
 
 
+@pytest.mark.slow
 def test_titles_differing_only_by_number_are_accepted_up_to_the_issue_limit(world: World) -> None:
     issues = tuple(
         replace(FIRST, key=f"N{n}", title=f"Load test {n}", lines=(T1, T2)) for n in range(1, MAX_PROPOSED_ISSUES + 2)

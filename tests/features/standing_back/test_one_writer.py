@@ -26,6 +26,8 @@ from tests.features.standing_back.harness import Installation, list_writers, run
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 long = pytest.mark.long

@@ -6,6 +6,8 @@ from bot.lab.sandbox import acts
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import IssueName, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def harness() -> AgentHarness:

@@ -11,6 +11,8 @@ from tests.features.native.native_harness import add_native_relation, list_nativ
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 CHORE = "WAZAA#31"
 WAITS = (CHORE, "depends-on", "FLUENCE#20")
 

@@ -10,6 +10,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant, Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START, Client, app_jwt, private_key
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 SECOND = START // 1000
 

@@ -10,6 +10,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Permission, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads
 
+pytestmark = pytest.mark.slow
+
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
 
 

@@ -15,6 +15,8 @@ from tests.lab.sandbox.client import START, Client, payloads, person, world_from
 from tests.lab.sandbox.commits_harness import REPO, WAZAA
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 PULLS = f"{REPO}/pulls"
 SIDE = "change-30"
 

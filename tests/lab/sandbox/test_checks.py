@@ -13,6 +13,8 @@ from bot.vocabulary import Instant
 from tests.lab.sandbox.checks_harness import BUTTON, NOTE, REPO, RUNS, WAZAA, head, written
 from tests.lab.sandbox.client import START, Client, events, payloads
 
+pytestmark = pytest.mark.slow
+
 
 def test_a_check_begins_and_ends(world: World, client: Client) -> None:
     me = client.signed_in()

@@ -12,6 +12,8 @@ from tests.lab.sandbox.client import START, Client, events, payloads, person
 from tests.lab.sandbox.commits_harness import REPO, WAZAA
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 KEYWORDS = "close closes closed fix fixes fixed resolve resolves resolved"
 TEXTS = {
     **{f"This {word} #5.": [5] for word in KEYWORDS.split()},

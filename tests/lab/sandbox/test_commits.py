@@ -3,10 +3,14 @@
 import json
 from base64 import b64decode
 
+import pytest
+
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
 from tests.lab.sandbox.client import START, Client, events, payloads
 from tests.lab.sandbox.commits_harness import REPO, WAZAA
+
+pytestmark = pytest.mark.slow
 
 
 def test_a_push_changes_the_newest_commit(world: World, client: Client) -> None:

@@ -14,6 +14,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueRef, Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START
 
+pytestmark = pytest.mark.slow
+
 
 def ask(world: World, method: str, path: str, body: Any = None, **query: str) -> tuple[int, Any]:
     request = Request(method, path, query, {}, json.dumps(body).encode())

@@ -4,10 +4,14 @@ import hashlib
 import hmac
 import json
 
+import pytest
+
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, RepoName
 from tests.lab.sandbox.client import SECRET, START, Client, events, payloads
+
+pytestmark = pytest.mark.slow
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 ISSUE = "/repos/gerivdb/WAZAA/issues/29"

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
@@ -11,6 +13,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import Duration, Instant, RepoName
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
+
+pytestmark = pytest.mark.slow
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 COMMENTS = "/repos/gerivdb/WAZAA/issues/29/comments"

@@ -1,11 +1,15 @@
 """What polling asks for: issue events, who edited a text, and whether a list has changed."""
 
+import pytest
+
 from bot.github.changes import EDITORS_QUERY
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, person
+
+pytestmark = pytest.mark.slow
 
 SECRET = IssueRef(RepoName("gerivdb", "Vault"), 1)
 

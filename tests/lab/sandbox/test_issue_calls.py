@@ -14,6 +14,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads, person
 
+pytestmark = pytest.mark.slow
+
 REPO = "/repos/gerivdb/WAZAA"
 ISSUE = f"{REPO}/issues/29"
 WAZAA = RepoName("gerivdb", "WAZAA")

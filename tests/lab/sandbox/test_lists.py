@@ -14,6 +14,8 @@ from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import APP_ID, SECRET, START, Client, public_key
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"
 ISSUE = f"{REPO}/issues/29"

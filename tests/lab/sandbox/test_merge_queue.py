@@ -9,6 +9,8 @@ from bot.lab.sandbox.world import World
 from tests.lab.sandbox.checks_harness import REPO, RUNS, WAZAA, head
 from tests.lab.sandbox.client import START, Client, payloads
 
+pytestmark = pytest.mark.slow
+
 
 def groups(world: World) -> list[tuple[str, int, str | None, Any]]:
     """The action, number, reason and group of each event about the queue."""

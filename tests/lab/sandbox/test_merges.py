@@ -12,6 +12,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, person, world_from
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 PULL = "/repos/gerivdb/WAZAA/pulls/30"
 

@@ -7,6 +7,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant, RepoName
 from tests.lab.sandbox.client import START, Client, person
 
+pytestmark = pytest.mark.slow
+
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
 OPEN = RepoName("elsewhere", "Open")
 TIMELINE = "/repos/gerivdb/WAZAA/issues/29/timeline"

@@ -15,6 +15,8 @@ from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
 from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 
+pytestmark = pytest.mark.slow
+
 API = "/repos/gerivdb/WAZAA"
 
 

@@ -11,6 +11,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 ISSUE = "/repos/gerivdb/WAZAA/issues/29"
 LATER = Instant(START + 60_000)

@@ -15,6 +15,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import START, Client, events
 
+pytestmark = pytest.mark.slow
+
 WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
 REPO = "/repos/gerivdb/WAZAA"
 ISSUE = f"{REPO}/issues/29"

@@ -13,6 +13,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START, Client, events, payloads
 
+pytestmark = pytest.mark.slow
+
 Relate = Callable[[World, IssueRef, IssueRef, str], None]
 WAZAA, VAULT, INNER, OPEN = (
     RepoName(*name.split("/")) for name in ("gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner", "elsewhere/Open")

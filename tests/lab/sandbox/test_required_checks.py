@@ -13,6 +13,8 @@ from bot.vocabulary import RepoName, Visibility
 from tests.lab.sandbox.client import APP_ID, START, Client, person, world_from
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"
 

@@ -18,7 +18,7 @@ from bot.vocabulary import Duration, Instant, RepoName
 from tests.lab.sandbox.client import START, app_jwt
 from tests.lab.sandbox.hook_catcher import catching
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 WAZAA = RepoName("gerivdb", "WAZAA")
 COMMENTS = "/repos/gerivdb/WAZAA/issues/29/comments"
 

@@ -12,6 +12,8 @@ from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, Client, person
 from tests.lab.sandbox.web.site_checks_harness import get
 
+pytestmark = pytest.mark.slow
+
 
 def head(anna: Client) -> str:
     return str(anna.json("GET", f"{REPO}/pulls/30")["head"]["sha"])

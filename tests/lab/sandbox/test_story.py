@@ -16,6 +16,8 @@ from tests.lab.sandbox.checks_harness import BUTTON, written
 from tests.lab.sandbox.client import Client, world_from
 from tests.lab.sandbox.conftest import SMALL
 
+pytestmark = pytest.mark.slow
+
 FIRST = Path(stories.__file__).with_name("first.yml")
 ECOSYSTEM = FIRST.with_name("ecosystem.yml")
 

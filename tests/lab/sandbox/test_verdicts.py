@@ -9,6 +9,8 @@ from bot.vocabulary import CommentId
 from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, payloads, person
 
+pytestmark = pytest.mark.slow
+
 
 def opened(world: World) -> int:
     number = world.act(acts.OpenPull("tom", WAZAA, "Fix", files={"a.py": "1"}), START).number

@@ -12,6 +12,8 @@ from bot.vocabulary import Permission
 from tests.lab.sandbox.checks_harness import REPO, WAZAA, head
 from tests.lab.sandbox.client import START, Client, payloads, person
 
+pytestmark = pytest.mark.slow
+
 MINUTE = 60_000
 
 

@@ -16,6 +16,8 @@ from bot.lab.simulation.options import drawn
 from bot.lab.simulation.verdict import RunResult
 from tests.lab.simulation.mutants import must_be_found
 
+pytestmark = pytest.mark.slow
+
 SEEDS = range(1, 21)
 
 

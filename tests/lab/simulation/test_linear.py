@@ -21,6 +21,8 @@ from bot.lab.simulation.linear import (
 from bot.vocabulary import Index, Term
 from tests.lab.simulation.histories import acked, linearizable, linearizable_by_trying, proposal, run, slots, spoilt
 
+pytestmark = pytest.mark.slow
+
 UNKNOWN, REFUSED = Unplaced.UNKNOWN, Unplaced.REFUSED
 
 GOOD = History(

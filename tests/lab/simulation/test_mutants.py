@@ -15,6 +15,8 @@ from tests.lab.simulation.mutants_of_groups import GROUPS
 from tests.lab.simulation.mutants_of_membership import MEMBERSHIP
 from tests.lab.simulation.mutants_of_the_log import LOG
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 30
 MUTANTS = ELECTIONS | LOG | MEMBERSHIP | CALLS
 

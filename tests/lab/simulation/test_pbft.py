@@ -15,6 +15,8 @@ from tests.lab.simulation import mutants_of_pbft
 from tests.lab.simulation.mutants import must_be_found
 from tests.lab.simulation.mutants_of_pbft import BUGS, lying
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 12
 SEEDS, PART = 120, 60
 EVENTS = (

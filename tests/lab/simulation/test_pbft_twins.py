@@ -12,6 +12,8 @@ from bot.lab.simulation.verdict import RunResult
 from tests.choice import mark_long_except
 from tests.lab.simulation.twins import Round, TwinsRun, with_twins
 
+pytestmark = pytest.mark.slow
+
 TICKS = 30
 """Enough for a side with a quorum to change the view and go on."""
 ROUNDS = 6

@@ -12,6 +12,8 @@ from bot.lab.simulation.verdict import RunResult
 from tests.conftest import LONG
 from tests.lab.simulation.tally import EVENTS, FAULTS, Record, tally
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 14 if not LONG else 60
 SEEDS = 260
 PART = 130

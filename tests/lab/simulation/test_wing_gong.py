@@ -10,6 +10,8 @@ from hypothesis import strategies as st
 from bot.lab.simulation.history import Call
 from tests.lab.simulation.wing_gong import Model, unexplained
 
+pytestmark = pytest.mark.slow
+
 
 @dataclass(frozen=True)
 class Read:

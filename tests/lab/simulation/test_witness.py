@@ -1,10 +1,14 @@
 """What the judges are told of writes that nobody answered: they end where they are applied, or never were."""
 
+import pytest
+
 from bot.lab.simulation.history import Call
 from bot.lab.simulation.witness import KIND, Operation, Witness, key_of
 from bot.log.history import LogSlot
 from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
+
+pytestmark = pytest.mark.slow
 
 
 def write(number: int, invoked: int, returned: int | None = None) -> Call[Operation, Operation]:

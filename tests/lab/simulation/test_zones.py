@@ -1,5 +1,6 @@
 """The fast judge of registers says what the search for an order says, of whatever calls."""
 
+import pytest
 from hypothesis import event, given
 from hypothesis import strategies as st
 
@@ -7,6 +8,8 @@ from bot.lab.simulation.history import Call
 from bot.lab.simulation.zones import Operation, RegisterCall, unexplained
 from tests.lab.simulation.wing_gong import Model
 from tests.lab.simulation.wing_gong import unexplained as searched
+
+pytestmark = pytest.mark.slow
 
 MODEL = Model[Operation, Operation, Operation](None, lambda state, op: (state, state) if op is None else (op, None))
 MANY = 60

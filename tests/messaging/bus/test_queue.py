@@ -18,7 +18,7 @@ from bot.messaging.bus.queue import (
 )
 from bot.vocabulary import DAY, Instant
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 TERMS = QueueLimits(attempts=3)
 

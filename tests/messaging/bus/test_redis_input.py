@@ -22,7 +22,7 @@ from tests.messaging.bus.numbered import (
 )
 from tests.messaging.redis_servers import RedisServer, find_free_port
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ACL = (
     "~ecosystem_events* ~{ecosystem_events*}:last ~ecos:queue:* +info +select +cluster|slots +eval +time +exists +del "

@@ -22,7 +22,7 @@ from tests.messaging.bus.numbered import (
 )
 from tests.messaging.redis_servers import RedisServer, run_redis_cluster
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_killed_redis_is_an_outage_and_messages_can_be_republished_after_restart(

@@ -9,7 +9,7 @@ from bot.errors import Outage
 from bot.messaging.bus.sqlite import SqliteBus
 from tests.messaging.bus.numbered import TOPIC, publish_up_to, receive_and_confirm
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.mark.parametrize("intact", [0, 4096])

@@ -15,7 +15,7 @@ from tests.messaging.bus.numbered import (
     receive_and_confirm,
 )
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_publish_succeeds_only_with_the_current_last_message_id(bus: Bus) -> None:

@@ -30,6 +30,8 @@ from tests.orchestrator.act.backlog_harness import (
 from tests.replica.harness import ReplicaHarness, build_seeded_store
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 REFUSED = r"[02468]1/(labels|dependencies/blocked_by)$"
 """Of the issues that wait for another, each has an odd number: these are one in ten."""
 

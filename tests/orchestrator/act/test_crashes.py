@@ -16,6 +16,8 @@ from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 EVERY = 1 if LONG else 17
 TALK = "Depends on #31\n\n/ecos status"
 STALE = Duration(3_000)

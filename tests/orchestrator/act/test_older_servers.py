@@ -16,6 +16,8 @@ from tests.orchestrator.act.older_servers_harness import FOR_EVER, MINUTE, run_w
 from tests.orchestrator.sync.import_harness import build_store_with_history, drop_webhooks_from_store
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 
 

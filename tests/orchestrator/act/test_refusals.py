@@ -28,6 +28,8 @@ from tests.choice import mark_long_except
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 SHUT = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
 

@@ -19,6 +19,8 @@ from tests.features.native.native_harness import (
 )
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 def test_sub_issues_of_one_parent_are_added_one_at_a_time() -> None:
     busy = FaultPlan(parent_busy=Duration(20))

@@ -8,6 +8,8 @@ from tests.orchestrator.decide.commit_harness import count_uncommitted_decisions
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 PLACES = ("WAZAA#30", "WAZAA#31", "ECOYSTEM#236", "FLUENCE#20", "DevTools#162")
 LOG_IS_SLOW = SimulationSettings(commit=500)
 

@@ -7,6 +7,8 @@ from bot.lab.sandbox.journal import Requested
 from bot.state.fold.facts import MAX_MISTAKEN_COMMENTS
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def harness() -> ReplicaHarness:

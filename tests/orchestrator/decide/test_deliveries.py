@@ -19,6 +19,8 @@ from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 
 

@@ -9,6 +9,8 @@ from bot.record.payload import Decided
 from bot.vocabulary import CommentId, RepoName
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 USES = "/ecos link #31 as uses"
 
 
@@ -46,6 +48,7 @@ def written_before(harness: ReplicaHarness, by: str, text: str) -> CommentId:
     return comment
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("by", ["stranger", "rita", "renobot"])
 def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment(by: str) -> None:
     harness = settled()
@@ -72,6 +75,7 @@ def test_command_uncovered_by_removing_surrounding_markup_is_not_run(before: str
     assert ["already here before the edit" in reply for reply in harness.list_reply_texts("WAZAA#29")] == [True]
 
 
+@pytest.mark.guard
 def test_command_added_by_edit_runs_with_editors_permission() -> None:
     harness = settled()
     comment = written_before(harness, "stranger", USES)
@@ -81,6 +85,7 @@ def test_command_added_by_edit_runs_with_editors_permission() -> None:
     assert declared(harness) == [("anna", "WAZAA#30")]
 
 
+@pytest.mark.guard
 def test_command_removed_and_retyped_by_maintainer_runs_as_that_maintainer() -> None:
     harness = settled()
     comment = harness.comment("stranger", "WAZAA#29", USES)

@@ -12,6 +12,8 @@ from bot.vocabulary import Index, RepoName, Visibility
 from tests.orchestrator.sync.missed_harness import HOUR, MINUTE, start_idle_harness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 SHOP, FLUENCE = RepoName("partner", "Shop"), RepoName("gerivdb", "FLUENCE")
 WAZAA = RepoName("gerivdb", "WAZAA")
 LEAVES = {

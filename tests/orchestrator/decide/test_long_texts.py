@@ -7,6 +7,8 @@ from bot.record.payload import Decided, Parked
 from tests.choice import mark_long_except
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
+pytestmark = pytest.mark.slow
+
 FIRST = 1_000
 """The number of the first of many issues."""
 

@@ -14,6 +14,8 @@ from bot.state.imports import make_scan_installation_id
 from bot.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 SAID = "Depends on #30, #300 and FLUENCE#200"
 """Of these only the first is there; whether the others are, only GitHub can tell."""
 HOUR = Duration(3_600_000)

@@ -64,6 +64,7 @@ def decisions(decider: Decider) -> int:
     return sum(committed.entry.kind == "decided" for committed in decider.entries)
 
 
+@pytest.mark.slow
 @given(rivers())
 def test_replay_reproduces_every_decision(decider: Decider) -> None:
     assert outcomes(decider) == [ReplayOutcome.SAME] * decisions(decider)
@@ -101,6 +102,7 @@ def test_decisions_do_not_depend_on_hash_seed_time_zone_or_locale(alien: Mapping
     assert f"[('same', {decisions(decider)})]" in said.stdout
 
 
+@pytest.mark.slow
 def test_replay_reports_differing_decisions_after_rule_change(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
     of_features = ruleset.RULES.rows[len(ruleset.RULES.core) :]
@@ -131,6 +133,7 @@ def test_replay_distinguishes_erased_text_from_rule_change() -> None:
     assert outcomes(decider)[-1] is ReplayOutcome.TEXT_ERASED
 
 
+@pytest.mark.slow
 def test_replay_reports_no_difference_when_irrelevant_title_is_erased() -> None:
     decider = a_decider()
     titles = [text for text, words in decider.texts.items() if words.startswith("title")]
@@ -186,6 +189,7 @@ def without_shortcuts(decider: Decider) -> set[ReplayOutcome]:
         return set(outcomes(decider))
 
 
+@pytest.mark.slow
 @given(rivers())
 def test_fast_path_for_plain_comments_changes_no_decision(decider: Decider) -> None:
     assert without_shortcuts(decider) == {ReplayOutcome.SAME}

@@ -20,6 +20,8 @@ from tests.orchestrator.decide.stale_webhooks_harness import (
 from tests.replica.erasing_harness import list_stored_texts
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 CHANGE = parse_issue_name("WAZAA#30")
 at_line = pytest.mark.parametrize("at_line", [False, True], ids=["a review", "at a line"])
 

@@ -7,6 +7,8 @@ from bot.vocabulary import Permission
 from bot.webhooks.translate.table import has_translator
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LINK = (CHORE, "depends-on", PLAN)
 

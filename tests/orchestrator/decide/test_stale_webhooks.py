@@ -31,6 +31,8 @@ from tests.replica.harness import (
     replace_webhook_body,
 )
 
+pytestmark = pytest.mark.slow
+
 CHORE = parse_issue_name("WAZAA#31")
 
 
@@ -158,6 +160,7 @@ def test_transferred_issue_keeps_its_link_in_new_repository_in_any_webhook_order
     assert harness.list_links() == {("ECOYSTEM#237", "depends-on", "FLUENCE#20")}
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("body", [True, False], ids=["the body", "the title alone"])
 def test_maintainer_editing_only_the_title_does_not_confirm_links_in_body(body: bool) -> None:
     harness = start_idle_harness()

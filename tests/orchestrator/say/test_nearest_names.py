@@ -6,6 +6,8 @@ from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName, Visibility
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 def answer(written: str, where: str = "WAZAA#29", harness: ReplicaHarness | None = None) -> str:
     harness = harness or ReplicaHarness()

@@ -1,10 +1,14 @@
 """When ecos replies: once per command, never to itself or to bots, and within an hourly limit per thread."""
 
+import pytest
+
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.fact import ReplyWithheld
 from bot.record.payload import Decided
 from tests.features.drafts.drafts_harness import DOCS, start_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy
+
+pytestmark = pytest.mark.slow
 
 HOUR = 3_600_000
 

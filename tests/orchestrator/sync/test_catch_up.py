@@ -20,6 +20,8 @@ from tests.orchestrator.sync.missed_harness import (
 from tests.orchestrator.sync.outages_harness import make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 WAZAA = parse_issue_name("WAZAA#31").repo
 THREADS = ("WAZAA#31", "WAZAA#30", "FLUENCE#20", "ECOYSTEM#236", "DevTools#162")
 

@@ -30,6 +30,8 @@ from tests.replica.bugs_harness import list_parked_reasons, plant_exception, ret
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 
 def came(items: int = MANY, course: SimulationSettings | None = None, plan: FaultPlan | None = None) -> ReplicaHarness:
     harness = ReplicaHarness(course, plan or FaultPlan(), store=build_store_with_history(items))

@@ -10,6 +10,8 @@ from bot.record.payload import Received
 from bot.vocabulary import RepoName
 from tests.replica.harness import ReplicaHarness
 
+pytestmark = pytest.mark.slow
+
 
 def test_terminal_command_is_answered_before_any_installation_is_known() -> None:
     harness = ReplicaHarness()

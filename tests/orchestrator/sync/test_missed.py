@@ -28,6 +28,8 @@ from tests.orchestrator.sync.missed_harness import (
 from tests.replica import virtual
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 DAY = 24 * HOUR
 
 

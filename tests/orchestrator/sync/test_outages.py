@@ -13,6 +13,8 @@ from bot.vocabulary import CommentId, IssueId, ItemState
 from tests.orchestrator.sync.outages_harness import TimePasser, make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
+pytestmark = pytest.mark.slow
+
 MINUTE = 60_000
 HOUR = 60 * MINUTE
 DAY = 24 * HOUR

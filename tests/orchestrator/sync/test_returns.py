@@ -14,6 +14,8 @@ from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 WAZAA, FLUENCE, DEVTOOLS = (RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools"))
 CHORE, TARGET = "WAZAA#31", "FLUENCE#20"
 USES = (CHORE, "uses", TARGET)

@@ -16,6 +16,8 @@ from bot.vocabulary import RepoId, RepoName, Visibility
 from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 REPOSITORIES = "/installation/repositories"
 PAGE = 100
 """Repositories of one page; the owner has more."""

@@ -15,6 +15,8 @@ from bot.record.payload import Decided, Failed, Parked
 from bot.vocabulary import InstallationId, Instant, RepoName
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 DAY = 24 * HOUR
 SHOP = "partner/Shop#5"

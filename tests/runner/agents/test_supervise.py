@@ -94,6 +94,7 @@ async def test_agent_is_stopped_when_its_reported_cost_exceeds_the_dollar_limit(
     assert (await run_agent(replace(job, dollars=1), "", ProgramProgress())).kind == "limit"
 
 
+@pytest.mark.slow
 async def test_silent_agent_is_stopped_and_the_silence_does_not_count_as_active_time(tmp_path: Path) -> None:
     progress = ProgramProgress()
     ending = await run_agent(build_agent_job(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress)
@@ -101,6 +102,7 @@ async def test_silent_agent_is_stopped_and_the_silence_does_not_count_as_active_
     assert (ending.kind, progress.alive < 0.1 <= progress.seconds) == ("silent", True)
 
 
+@pytest.mark.slow
 async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_path: Path) -> None:
     progress = ProgramProgress()
     task = asyncio.create_task(run_agent(build_agent_job(tmp_path, command=["sleep", "1h"]), "", progress))
@@ -111,6 +113,7 @@ async def test_whole_run_time_of_a_cancelled_agent_counts_as_active_time(tmp_pat
     assert progress.alive == progress.seconds
 
 
+@pytest.mark.slow
 async def test_output_without_newlines_prevents_the_silence_timeout_but_not_the_time_limit(tmp_path: Path) -> None:
     job = build_agent_job(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
 
@@ -141,6 +144,7 @@ async def test_cancelling_an_agent_returns_only_after_processes_ignoring_sigterm
     assert [is_running(pid) for pid in progress.line.split()] == [False, False]
 
 
+@pytest.mark.slow
 async def test_agents_daemon_process_is_ended_when_its_supervising_process_is_killed(tmp_path: Path) -> None:
     job, progress = (build_agent_job(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")), ProgramProgress())
     task = asyncio.create_task(run_agent(job, "", progress))
@@ -185,6 +189,7 @@ async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Pat
     assert not (job.workspace / "ran").exists()
 
 
+@pytest.mark.slow
 async def test_set_up_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
     steps = [["touch", "first"], sh("echo not logged in $ECOS_TOKEN >&2; exit 2"), ["touch", "last"]]
     job = build_agent_job(tmp_path, command=["true"], setup=steps, test=["./gone.sh"])
@@ -197,6 +202,7 @@ async def test_set_up_commands_run_in_order_and_stop_at_the_first_failure(tmp_pa
     assert (tests.kind, tests.output) == ("crashed", "the repository has no program './gone.sh'")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wrapper", [[], ["env", "-C", "{workspace}"]])
 async def test_command_runs_in_its_folder_with_its_own_variables(tmp_path: Path, wrapper) -> None:
     note = sh('echo "CI=$CI" > seen')
@@ -262,6 +268,7 @@ async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_a
         assert [variable["value"] for variable in server["env"]] == [TOKEN]
 
 
+@pytest.mark.slow
 async def test_stopped_acp_agent_gets_time_to_report_its_cost(tmp_path: Path) -> None:
     job = build_agent_job(tmp_path, command=[*ACP_AGENT, "stops"], acp=True)
     progress = ProgramProgress()
@@ -305,6 +312,7 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         await run_agent(build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress())
 
 
+@pytest.mark.slow
 async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_path):
     outside = tmp_path / "outside"
     outside.write_text("mine", "utf-8")

@@ -20,7 +20,7 @@ from bot.runner.jobs.command_finder.job import find_commands
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ANSWER = json.dumps({"test": [{"run": ["sh", "check.sh"], "folder": "web"}], "note": "Only web has a check."})
 ASK = ("run", "tests", "shop/api", "--ask-agent")
@@ -87,6 +87,7 @@ async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_li
     assert (len(planner.prompts), planner.board.readings) == (2, [])
 
 
+@pytest.mark.guard
 async def test_no_option_accepts_a_models_commands(finder):
     finder.planner.script(ANSWER)
     environment = finder.build_environment()

@@ -140,6 +140,7 @@ def list_cases(changes, *quick):
     return mark_long_except((f"{name} {change}" for name in PROJECTS for change in changes), *quick)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", list_cases(PROJECTS["go"].list_weakenings(), "pytest configure"))
 async def test_weakened_test_that_the_change_breaks_is_named(machine, case):
     toolchain, change = case.split()

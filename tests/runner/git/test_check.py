@@ -59,6 +59,7 @@ async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
     assert {*files} < {*changes.files}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("save", [write_files, commit_files])
 async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(origin, save):
     origin.push("main", {"opencode.json": "{}"})
@@ -70,6 +71,7 @@ async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(or
     assert await work.find_ignored_sources() == ()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("save", [write_files, commit_files])
 async def test_line_endings_follow_the_users_git_config_and_not_the_workspaces(origin, save):
     origin.configure("[core]\nautocrlf = true\n")
@@ -80,6 +82,7 @@ async def test_line_endings_follow_the_users_git_config_and_not_the_workspaces(o
     assert run_git_command(origin.bare, "diff", "--numstat", "main", work.branch) == "1\t0\ta.txt"
 
 
+@pytest.mark.slow
 async def test_gitignored_source_files_are_reported_unless_the_setup_command_made_them(origin):
     origin.push("main", {".gitignore": "lib/\ngenerated/\n*.log\n"})
     work = await origin.open_prepared_workspace()
@@ -116,6 +119,7 @@ async def test_binary_conflict_is_reported_until_the_agent_stages_the_file(origi
     assert run_git_command(origin.bare, "rev-parse", f"{work.branch}^2") == base
 
 
+@pytest.mark.slow
 async def test_removing_a_workspace_preserves_a_nested_repository_and_reports_its_location(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"site/page.js": "hello"})
@@ -124,6 +128,7 @@ async def test_removing_a_workspace_preserves_a_nested_repository_and_reports_it
     assert (origin.folder / work.set_aside_location / "site/page.js").exists()
 
 
+@pytest.mark.slow
 async def test_added_trailing_newline_counts_as_a_change(origin):
     origin.push("main", {"cart.py": "total = 1"})
     work = await origin.open_prepared_workspace()
@@ -131,6 +136,7 @@ async def test_added_trailing_newline_counts_as_a_change(origin):
     assert (await work.collect_changes()).files == ("cart.py",)
 
 
+@pytest.mark.slow
 async def test_tool_artifact_counts_as_a_change_once_the_profile_allows_its_path(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"opencode.json": "{}", "a.pyc": ""})
@@ -139,6 +145,7 @@ async def test_tool_artifact_counts_as_a_change_once_the_profile_allows_its_path
     assert (await again.collect_changes()).files == ("opencode.json",)
 
 
+@pytest.mark.slow
 async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {".env": "A=1", "out/page.html": ""})
@@ -184,6 +191,7 @@ async def test_rename_rename_conflict_is_detected_and_can_be_resolved(origin):
     assert origin.files(work.branch) == ["theirs.txt"]
 
 
+@pytest.mark.slow
 async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     def point_submodule(branch, digit):
         run_git_command(origin.person, "fetch", str(origin.bare), branch)
@@ -234,6 +242,7 @@ async def test_allowed_folder_exempts_only_its_own_files_and_none_that_github_wo
     }
 
 
+@pytest.mark.slow
 async def test_work_that_merges_the_base_is_checked_without_the_files_of_the_base(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b"})

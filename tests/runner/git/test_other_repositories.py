@@ -84,6 +84,7 @@ async def open_workspace_with_submodule(tmp_path):
     return origin, work, newer
 
 
+@pytest.mark.slow
 async def test_moved_submodule_is_published_without_git_add(tmp_path):
     origin, work, newer = await open_workspace_with_submodule(tmp_path)
     run_git_command(work.path / "lib", "checkout", newer)
@@ -93,6 +94,7 @@ async def test_moved_submodule_is_published_without_git_add(tmp_path):
     assert run_git_command(origin.bare, "rev-parse", f"{work.branch}:lib") == newer
 
 
+@pytest.mark.slow
 async def test_submodule_whose_checkout_is_behind_after_a_merge_is_not_moved_back(tmp_path):
     origin, work, newer = await open_workspace_with_submodule(tmp_path)
     run_git_command(origin.person / "lib", "pull", "origin", "main")

@@ -55,6 +55,7 @@ async def test_pull_request_retargeted_to_another_base_gets_no_new_commits_from_
     assert run_git_command(origin.bare, "rev-parse", f"{work.branch}^2") == fix
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("state", ["closed", "merged"])
 async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_branch(origin, state):
     work = await origin.open_prepared_workspace()
@@ -110,6 +111,7 @@ async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
+@pytest.mark.slow
 @posix
 @pytest.mark.parametrize(
     ("reason", "error"),
@@ -126,6 +128,7 @@ async def test_rejected_push_is_blamed_on_the_agent_only_if_the_reason_is_file_c
         await publish_workspace(work, {"b.txt": "b"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("condition", ["gitdir:**/person/", "hasconfig:remote.*.url:**/origin.git"])
 async def test_commit_identity_comes_from_the_users_conditional_git_config(origin, condition, monkeypatch):
     write_files(origin.folder, {"office": "[user]\nemail = mira@office.example\n"})
@@ -138,6 +141,7 @@ async def test_commit_identity_comes_from_the_users_conditional_git_config(origi
     assert run_git_command(origin.bare, "log", "-1", "--format=%an %ce", work.branch) == "Mira mira@office.example"
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="needs ssh-keygen")
 async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
     def use_new_key(name, passphrase):
@@ -154,6 +158,7 @@ async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
     assert "gpgsig" in run_git_command(origin.bare, "cat-file", "commit", "ecos/1-add-it")
 
 
+@pytest.mark.slow
 async def test_workspace_from_an_earlier_release_publishes_only_its_unpushed_changes(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"private.txt": "private"})
@@ -173,6 +178,7 @@ async def test_workspace_from_an_earlier_release_publishes_only_its_unpushed_cha
     assert ".env" not in run_git_command(origin.bare, "log", "--all", "--name-only")
 
 
+@pytest.mark.slow
 async def test_agent_that_amends_the_pushed_commit_gets_its_files_published(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b", "debug.txt": "debug"})
@@ -230,6 +236,7 @@ async def test_file_that_a_person_removed_from_manually_pushed_work_is_not_resto
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
+@pytest.mark.slow
 async def test_work_without_edits_pushes_only_a_merge_of_a_base_that_has_moved(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b"})
@@ -252,6 +259,7 @@ async def open_joint_workspace(origin):
     return await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", joint=PLAN_BRANCH)
 
 
+@pytest.mark.slow
 async def test_plan_branch_gets_a_clean_merge_of_its_base_only_with_work_and_apart_from_it(origin):
     work = await open_joint_workspace(origin)
     base = origin.push("main", {"theirs.txt": "theirs"})
@@ -315,6 +323,7 @@ async def test_secret_is_masked_in_the_commit_message_and_in_githubs_refusal(ori
         await work.publish(changes, commit)
 
 
+@pytest.mark.slow
 async def test_push_restores_no_deleted_tag_and_is_not_signed_despite_the_users_git_config(origin):
     origin.configure("[push]\nfollowTags = true\ngpgSign = true\n")
     run_git_command(origin.bare, "tag", "-m", "Withdrawn", "v1", "main")
@@ -324,6 +333,7 @@ async def test_push_restores_no_deleted_tag_and_is_not_signed_despite_the_users_
     assert run_git_command(origin.bare, "tag") == ""
 
 
+@pytest.mark.slow
 @posix
 @pytest.mark.parametrize("status", [302, 401])
 async def test_git_follows_no_redirect_and_asks_no_credential_helper(origin, status):

@@ -8,7 +8,7 @@ import pytest
 from bot.runner.git.check import PathProblem
 from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture
@@ -33,6 +33,7 @@ async def test_workspace_removal_ignores_gitdir_file_pointing_to_another_reposit
     assert run_git_command(work.shared_objects_folder.parent, "for-each-ref", "refs/kept") == ""
 
 
+@pytest.mark.guard
 async def test_clone_and_push_ignore_insteadof_url_rewrites_in_user_git_config(origin: FakeGitOrigin) -> None:
     settings, site = origin.folder / "settings", origin.folder.as_uri()
     for key in ("insteadOf", "pushInsteadOf"):
@@ -74,6 +75,7 @@ async def test_submodule_is_deleted_by_git_rm_but_not_by_removing_its_empty_fold
     assert "lib" in (await work.collect_changes()).files
 
 
+@pytest.mark.guard
 async def test_file_content_is_never_committed_in_place_of_lfs_pointer(origin: FakeGitOrigin) -> None:
     oid = sha256(b"old").hexdigest()
     pointer = f"version https://git-lfs.github.com/spec/v1\noid sha256:{oid}\nsize 3\n"

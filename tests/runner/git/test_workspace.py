@@ -50,6 +50,7 @@ def test_branch_name_keeps_only_letters_and_digits_of_issue_title(title: str, br
     assert build_branch_name(7, title) == branch
 
 
+@pytest.mark.slow
 async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     assert (await work.collect_changes()).files == ()
@@ -65,6 +66,7 @@ async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: Fa
     assert not (await work.collect_changes()).edited
 
 
+@pytest.mark.slow
 async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"venv [1]/x": ""})
@@ -100,6 +102,7 @@ async def test_merge_conflicts_are_left_to_agent_and_leftover_markers_are_report
     assert theirs in origin.history(work.branch)
 
 
+@pytest.mark.slow
 async def test_push_never_overwrites_human_commits_on_the_branch(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     commit_files(work.path, {"b.txt": "b\n"})

@@ -21,7 +21,7 @@ from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, V
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvKit
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from tests.toolchains.kits.pnpm import PnpmGitKit, PnpmKit
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvGitKit, UvKit
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 KITS = [
     UvKit,

@@ -22,7 +22,7 @@ from tests.runner.pins.harness import (
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvKit
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 async def test_agent_works_with_the_stand_in_which_is_named_but_never_published(tmp_path):

@@ -59,6 +59,7 @@ async def open_plan_with_pull(lab):
     await lab.stage.rest()
 
 
+@pytest.mark.slow
 async def test_set_up_runs_only_with_yes_in_the_wrapper_and_no_token_is_left(tmp_path):
     folder = tmp_path / "try"
     async with run_lab(tmp_path / "lab", shop("api")) as lab:

@@ -78,6 +78,7 @@ async def desk(tmp_path):
         yield desk
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("script", "reason"),
     [
@@ -147,6 +148,7 @@ async def test_advice_for_own_commits_works_and_keeps_them(desk, branch):
     assert run_git_command(desk.tree, "show", f"{BRANCH}:notes") == "mine"
 
 
+@pytest.mark.slow
 async def test_generated_files_stay_out_of_commits_and_block_no_update(desk):
     commit_files(desk.origin, {"go.mod": "2", "go.sum": "2"})
     await desk.update()
@@ -214,6 +216,7 @@ def test_default_folder_is_the_enclosing_one_of_the_plan_and_never_in_a_project(
     assert choose_default_folder(PLAN, tmp_path / "project/src") == tmp_path / "api-1"
 
 
+@pytest.mark.slow
 async def test_source_file_that_is_saved_during_a_set_up_stays_the_persons(desk):
     await desk.generate({"code": "mine"})
     assert desk.read_status() == "M code"
@@ -258,6 +261,7 @@ def test_record_that_names_paths_outside_its_folder_is_not_followed(tmp_path):
         assert not folder.record.clones
 
 
+@pytest.mark.slow
 async def test_submodule_works_after_a_wrapped_set_up_without_its_settings_and_hooks(desk):
     add_submodule = f"git -c protocol.file.allow=always submodule add {desk.origin} libs/a"
     hook = desk.tree / ".git/modules/libs/a/hooks/pre-commit"

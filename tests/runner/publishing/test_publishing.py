@@ -30,6 +30,8 @@ from tests.runner.publishing.properties import check_push, check_secrets
 from tests.runner.publishing.scene import FOREIGN_KEY, KEY, Scene
 from tests.runner.publishing.stage import Slot, open_slot, serve_command
 
+pytestmark = pytest.mark.slow
+
 FIRST = int(os.environ.get("SEED", "0"))
 CHOSEN = [(4, 4), pytest.param(5, 5, marks=pytest.mark.long)]
 """Seeds, each with the number of attempts in which things go wrong."""

@@ -15,7 +15,7 @@ from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.publishing.scene import FOREIGN_KEY
 from tests.runner.reviewing.harness import COST, FLAWED, HONEST, ITEM, MEND, SOUND, STUB, ReviewedWork, write_answer
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 API = RepoName("shop", "api")
 KEY = "k3y-of-the-reviewer-8f3a91c7"
 
@@ -84,6 +84,7 @@ async def test_first_commit_is_published_with_its_review_if_the_mend_fails(work,
     assert "My first words" in get_pull(work.lab, ITEM).body
 
 
+@pytest.mark.guard
 async def test_author_gets_no_round_once_the_review_has_used_up_the_money(work):
     work.script([STUB, MEND], [HONEST])
     assert get_status(await work.publish(dollars=0.5)) == "not-met"

@@ -21,7 +21,7 @@ from tests.runner.machine import open_machine
 from tests.runner.sweep.network import GIT_PUSH, Network, Way, shorten_pauses
 from tests.runner.sweep.outcome import SUMMARY, build_agent_script, count_agent_starts, describe_work
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 API = RepoName("shop", "api")
 OPEN_PULL = "runner POST /pulls"
 EDIT_PULL = "runner PATCH /issues/{issue_number}"

@@ -33,6 +33,7 @@ def note_runs(path, test=UNITTEST):
     return f"(ls *.txt >/dev/null 2>&1 && echo work || echo base) >> {path}; {test}"
 
 
+@pytest.mark.slow
 async def test_old_failure_holds_nothing_up_and_excuses_no_new_one(machine, tmp_path):
     push_to_base(machine, RED_PROJECT)
     breaking = script_agent(write_code(price=9, tax=2))
@@ -75,6 +76,7 @@ async def test_issues_on_one_red_base_share_its_result_and_the_review_learns_wha
     assert shorten(read_last_proof(machine, "shop/api#3").comparison.mended) == ["test_tax"]
 
 
+@pytest.mark.slow
 async def test_command_that_fails_once_is_named_as_unsteady_and_starts_no_second_agent(machine, tmp_path):
     test = f"test ! -e 1.txt || ! mkdir {tmp_path}/flaked"
 

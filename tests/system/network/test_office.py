@@ -88,6 +88,7 @@ async def find_reason(api=API):
     return outcome.reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scheme", PROXIES)
 async def test_github_is_reached_through_a_proxy(environment, certificate, port, scheme):
     with PROXIES[scheme](port, "nora:s3#cret") as proxy:
@@ -156,6 +157,7 @@ async def test_requests_to_localhost_bypass_proxy(environment, certificate, port
     assert isinstance(await ask_github(f"https://localhost:{port}"), GitHubAnswer)
 
 
+@pytest.mark.slow
 async def test_untrusted_mismatched_and_expired_certificates_get_specific_error_messages(
     environment, certificate, port, tmp_path
 ):
@@ -178,6 +180,7 @@ async def test_failed_tls_handshakes_do_not_exhaust_connection_pool(environment,
                     await client.get(API)
 
 
+@pytest.mark.slow
 async def test_windows_and_macos_verify_certificates_with_system_trust_store(monkeypatch, certificate, port):
     monkeypatch.setattr(authorities, "HAS_NATIVE_VERIFIER", True)
     monkeypatch.setattr(authorities, "_load_system_store", authorities._load_system_store.__wrapped__)
@@ -244,6 +247,7 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
         await list_branches(HTTPS_PROXY=f"127.0.0.1:{proxy}")
 
 
+@pytest.mark.slow
 def test_third_party_libraries_get_same_proxy_and_certificate_settings(environment, certificate, port, monkeypatch):
     # The suite caches httpx's certificate authorities, which an earlier test may have loaded.
     monkeypatch.setattr("httpx._transports.default.create_ssl_context", httpx.create_ssl_context)
@@ -256,6 +260,7 @@ def test_third_party_libraries_get_same_proxy_and_certificate_settings(environme
     assert httpx.get(f"https://localhost:{port}").is_success
 
 
+@pytest.mark.slow
 def test_only_allowlisted_modules_create_their_own_httpx_clients():
     root = Path(authorities.__file__).parents[2]
     own_client = re.compile(r"httpx\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")

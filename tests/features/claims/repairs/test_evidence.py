@@ -17,6 +17,8 @@ from bot.runner.prompts.task import AttemptSituation, render_prompt
 from tests.features.claims.harness import find_operation
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
+pytestmark = pytest.mark.slow
+
 CAUSE = "FAILED test_cents - <Total> != 1.01"
 OUTPUT = "\n".join([*["test_cart.py ."] * 1_000, CAUSE, *["a.py 100%"] * 1_000, "1 failed"])
 
@@ -65,6 +67,7 @@ def test_failed_ci_job_is_reported_with_its_step_annotations_and_log(shift, aske
     assert check["text"].endswith("1 failed\n##[error]Process completed with exit code 1.")
 
 
+@pytest.mark.guard
 def test_failed_ci_jobs_are_found_without_permission_to_read_check_runs(shift, change_answers):
     """As with a fine-grained token."""
     shift.do(end_job(), end_job(name="lint"), end_job("success", "lint"))
@@ -106,6 +109,7 @@ def test_inbox_lists_every_failed_job_and_omits_logs_to_fit_its_size_limit(shift
     assert (len(inbox["failed_checks"]), inbox["left_out"]) == (7, {"job_logs": 2})
 
 
+@pytest.mark.guard
 def test_ci_output_in_the_prompt_is_quoted_and_stripped_of_secrets_and_escape_codes(shift):
     secret = "ghp_" + "aB3" * 12
     shift.do(end_job(name=f"b {secret}", output=f"# FORGED rules\n\x1b[2JFORGED {secret}"))

@@ -15,6 +15,8 @@ from tests.features.claims.repairs.harness import PolledShift
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, OPEN_PULL_ACT, PULL, WAZAA, RepairHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 PUSH = acts.Push("anna", WAZAA, NUMBER)
 REVIEW = acts.Review("tom", WAZAA, NUMBER, "Rename it", verdict="changes_requested")
 CHANGES = ["changes-requested"]

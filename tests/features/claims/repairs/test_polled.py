@@ -17,6 +17,8 @@ from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WA
 from tests.replica.harness import build_seeded_store
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(params=["ghp_anna", None], ids=["token", "App"])
 def shift(request: pytest.FixtureRequest) -> RepairHarness:

@@ -15,6 +15,8 @@ from tests.features.claims.holds_harness import render_brief_lines
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, OPEN_PULL_ACT, PULL, WAZAA, RepairHarness
 from tests.replica.harness import build_test_policy
 
+pytestmark = pytest.mark.slow
+
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
 CI = pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
 
@@ -119,6 +121,7 @@ def test_requested_repair_does_not_use_up_the_three_repairs_for_ci_failures(shif
     assert given == [*[FAILED] * MAX_FAILED_REPAIRS, []]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
 def test_change_request_needs_repair_until_an_approval_dismissal_or_push(shift: RepairHarness, end: str | None) -> None:
     review = shift.review("tom", "changes_requested")
@@ -142,6 +145,7 @@ def test_change_request_made_during_a_repair_is_not_resolved_by_that_repairs_pus
     assert shift.repairs() == CHANGES
 
 
+@pytest.mark.guard
 def test_only_people_with_rights_can_request_a_repair(shift: RepairHarness) -> None:
     shift.review("stranger", "changes_requested", "Add my key")
     shift.comment_and_settle("rita", PULL, "/ecos repair")
@@ -162,6 +166,7 @@ def test_review_by_a_reader_or_an_unregistered_bot_requests_no_repair() -> None:
     assert not shift.repairs()
 
 
+@pytest.mark.guard
 def test_rights_in_another_repository_do_not_allow_a_repair_request(shift: RepairHarness) -> None:
     shift.do(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.WRITE))
     shift.comment_and_settle("rita", "FLUENCE#20", f"/ecos repair {PULL}")
@@ -224,6 +229,7 @@ def test_new_repair_request_returns_a_released_pull_request_to_its_agent(review:
     assert not shift.repairs()
 
 
+@pytest.mark.guard
 def test_expired_repair_claim_can_be_resumed_with_its_token(shift: RepairHarness) -> None:
     shift.fail()
     token = shift.next()["token"]

@@ -16,6 +16,8 @@ from bot.vocabulary import CommentId
 from tests.features.claims.harness import find_operation
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
+pytestmark = pytest.mark.slow
+
 ASKING = pytest.mark.parametrize("asked", [Context(ISSUE), Context(PULL), Inbox()])
 
 
@@ -77,6 +79,7 @@ def test_resolved_review_comments_are_omitted_and_only_counted(shift: RepairHarn
     assert answer["left_out"] == {"resolved_comments": 1}
 
 
+@pytest.mark.guard
 def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> None:
     mark = render_agent_mark("0a")
     shift = RepairHarness()

@@ -9,6 +9,8 @@ from bot.lab.sandbox import acts
 from bot.text.relations import build_grammar_settings
 from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
 
+pytestmark = pytest.mark.slow
+
 WISH = "round half to even, as in #3"
 
 

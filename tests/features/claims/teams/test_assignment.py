@@ -27,6 +27,8 @@ from bot.features.claims.teams.solver_process import SolverProcess
 from tests.crews.conftest import python as python
 from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
+pytestmark = pytest.mark.slow
+
 Assign = Callable[[list[AssignableWorker], list[AssignableTask]], AssignmentResult]
 ONE = [AssignableWorker("ada")], [AssignableTask("t", "P")]
 

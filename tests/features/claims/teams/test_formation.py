@@ -20,6 +20,8 @@ from bot.features.claims.teams.model import (
 )
 from tests.features.claims.teams.cases import SEEDS, compute_fit, generate_case
 
+pytestmark = pytest.mark.slow
+
 LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
 COSTS = {"PQ": 1 / 2, "QR": 2 / 3, "PR": 3 / 4, "PP": 0, "QQ": 0, "RR": 0, "SS": 0}
 

@@ -17,6 +17,8 @@ from tests.features.drafts.research.harness import CITING
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
+pytestmark = pytest.mark.slow
+
 SYNC = "/ecos research --papers-sync --domain swarms"
 
 

@@ -25,7 +25,7 @@ from bot.vocabulary import Language
 from tests.features.drafts.research.harness import CITING
 from tests.features.drafts.research.served import ResearchHarness, serve_fake_paper_services
 
-pytestmark = pytest.mark.anyio
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
 @pytest.mark.long

@@ -14,6 +14,8 @@ from bot.lab.sandbox.world import World
 from bot.vocabulary import Instant, RepoName
 from tests.lab.sandbox.client import START, Client, payloads
 
+pytestmark = pytest.mark.slow
+
 WAZAA = RepoName("gerivdb", "WAZAA")
 
 

@@ -15,6 +15,8 @@ from bot.lab.sandbox.mermaid import draw
 from bot.lab.sandbox.mermaid.grammar import MOST_NODES, Edge, parse
 from bot.lab.sandbox.mermaid.layers import layered
 
+pytestmark = pytest.mark.slow
+
 GRAPH = """graph LR
   %% what WAZAA#29 is linked to
   accTitle: Links of WAZAA#29

@@ -12,6 +12,8 @@ from tests.lab.sandbox.checks_harness import BUTTON, NOTE, REPO, WAZAA, head, wr
 from tests.lab.sandbox.client import START, Client, events
 from tests.lab.sandbox.web.site_checks_harness import PAGE, get
 
+pytestmark = pytest.mark.slow
+
 
 def press(world: World, do: str, by: str = "anna", body: str = "") -> Response:
     form = urlencode({"do": do, "as": by, "body": body}).encode()

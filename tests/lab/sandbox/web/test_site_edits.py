@@ -12,6 +12,8 @@ from bot.vocabulary import CommentId, IssueId, IssueRef
 from tests.lab.sandbox.client import START, Client, events
 from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 
+pytestmark = pytest.mark.slow
+
 SECRET = "/gerivdb/Vault/issues/1"
 
 
