@@ -24,8 +24,8 @@ REPOSITORY = find_shapes(
     "cli.scan.repositories:_ScanCandidateRepository",
     "features.merging.branch_rules:MergeSettings",
     "github.changes:PushedRepository",
-    "runner.pulls:RemoteRepository",
-    "runner.pulls:_ListedRepository",
+    "runner.github.pulls:RemoteRepository",
+    "runner.github.pulls:_ListedRepository",
 )
 ISSUE = find_shapes(
     "features.native.relation:IssueWithRelationCounts",
@@ -34,8 +34,8 @@ ISSUE = find_shapes(
     "github.changes:ChangedItem",
     "github.own.attribution:_IssueOrComment",
     "github.writes.label:_LabeledIssue",
-    "runner.comments:_BodyResponse",
-    "runner.pulls:_IssueResponse",
+    "runner.github.comments:_BodyResponse",
+    "runner.github.pulls:_IssueResponse",
 )
 COMMENT = find_shapes(
     "github.changes:ChangedComment",
@@ -43,7 +43,7 @@ COMMENT = find_shapes(
     "github.listing:_ThreadComment",
     "github.own.attribution:_MarkedComment",
     "github.writes.own_comments:ThreadComment",
-    "runner.comments:_BodyResponse",
+    "runner.github.comments:_BodyResponse",
 )
 LINE_COMMENT = find_shapes(
     "github.changes:ChangedComment", "github.feedback:LineComment", "github.listing:_LineComment"
@@ -54,8 +54,8 @@ PULL = find_shapes(
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
     "orchestrator.sync.branch_work:_Pull",
-    "runner.pulls:_DescriptionResponse",
-    "runner.pulls:_SinglePullResponse",
+    "runner.github.pulls:_DescriptionResponse",
+    "runner.github.pulls:_SinglePullResponse",
 )
 EVENT = find_shapes("github.changes:IssueEvent", "github.writes.assignee:_AssignmentEvent")
 REVIEW = find_shapes("github.changes:Review")
