@@ -14,7 +14,7 @@ import uvicorn.server
 from bot import replica_lifecycle
 from bot.app import ReplicaTimeouts
 from bot.cli.client import awake
-from bot.features.merging import judge
+from bot.features.merging import check_verdict, judge, worker
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.vocabulary import Duration
@@ -39,7 +39,8 @@ def shorten_bot_intervals() -> None:
     A merge waits only that long for checks to appear.
     """
     often = Duration(200)
-    judge.CHECKS_GRACE_PERIOD = often
+    for module in (check_verdict, judge, worker):
+        module.CHECKS_GRACE_PERIOD = often
     awake.POLL_INTERVAL_SECONDS = 0.5
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=ReplicaTimeouts().loop.timeouts)
