@@ -14,6 +14,9 @@ from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
 from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import DraftAuthorKind, ModelUsage
+from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
+from bot.state.model import State
+from bot.vocabulary import DAY
 from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job
@@ -185,3 +188,22 @@ def test_budget_accepts_a_reservation_exactly_at_its_limits() -> None:
     budget = RunBudget(ModelUsage(1, 150, 1, 600), TokenPrice(2_000_000, 8_000_000))
 
     assert budget.reserve(100, 50) == ModelUsage(1, 150, 0, 600) == budget.spent
+
+
+@pytest.mark.parametrize(
+    "spent", [ModelUsage(calls=1), ModelUsage(tokens=1), ModelUsage(millis=1), ModelUsage(micros=1)]
+)
+def test_budget_counts_what_earlier_calls_have_spent(spent: ModelUsage) -> None:
+    budget = RunBudget(ModelUsage(1, 150, 1, 600), TokenPrice(2_000_000, 8_000_000))
+    budget.settle_reservation(ModelUsage(), spent)
+
+    with pytest.raises(BudgetExhausted):
+        budget.reserve(100, 50)
+
+
+def test_day_counts_what_was_spent_in_place_of_its_booking_and_ends_at_midnight() -> None:
+    state = State()
+    record_model_usage(state, ModelUsage(calls=9), booked=ModelUsage(), now=DAY)
+    record_model_usage(state, ModelUsage(calls=2), booked=ModelUsage(calls=5), now=DAY)
+
+    assert [get_model_usage_today(state, now).calls for now in (2 * DAY - 1, 2 * DAY)] == [6, 0]

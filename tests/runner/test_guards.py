@@ -14,7 +14,6 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import claim
-from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
@@ -58,14 +57,6 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMa
     resumed = await machine.claim_issue("true")
     assert "the cost is not known" in (await resumed.run()).detail
     assert resumed.claim.progress.seconds == 0
-
-
-async def test_resumed_attempt_counts_the_time_and_cost_that_only_its_runner_saved(machine: RunnerMachine) -> None:
-    job = (await machine.claim_issue("true")).job
-    files = machine.parts.folder.get_issue_files(job.item)
-    files.save_attempt(replace(files.read_saved_attempt(), token=job.token, stage="judge", seconds=90, dollars=1.5))
-    resumed = AttemptExecutor(machine.parts, 1, job, lambda _: None)
-    assert (resumed.claim.seconds_used, resumed.claim.dollars_spent) == (90, 1.5)
 
 
 async def test_bot_learns_at_once_that_the_agent_started_so_that_a_lost_runner_is_charged(

@@ -92,6 +92,23 @@ class ProgramProgress:
     """The cost at which the program is stopped. The caller may change it meanwhile."""
 
 
+def find_reason_to_stop(
+    progress: ProgramProgress, max_silence_seconds: float | None, reported_end: ExitKind | None
+) -> tuple[ExitKind, str] | None:
+    """Return the kind and the description of the ending of a program that must be stopped now, or ``None``."""
+    silent_seconds = progress.seconds - progress.alive
+    if max_silence_seconds and reported_end and silent_seconds >= min(max_silence_seconds, _LINGER_SECONDS):
+        return reported_end, _EXIT_DESCRIPTIONS[reported_end]
+    if max_silence_seconds and silent_seconds >= max_silence_seconds:
+        return "silent", f"was silent for {_format_duration(max_silence_seconds)}"
+    if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
+        return "limit", f"was stopped after {_format_duration(progress.most_seconds)}"
+    spent_dollars = None if reported_end else progress.dollars
+    if progress.most_dollars is not None and spent_dollars and spent_dollars >= progress.most_dollars:
+        return "limit", f"was stopped after it had spent ${spent_dollars:.2f}"
+    return None
+
+
 async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> ProgramEnding:
     """Run the job's agent with ``prompt``, save its final message, and return how it ended.
 
@@ -307,21 +324,8 @@ class _SupervisedProgram:
                 self._update_progress()
                 if work.done():
                     return None
-                silent_seconds = progress.seconds - progress.alive
-                reported_end = self._reader.end
-                if (
-                    self.max_silence_seconds
-                    and reported_end
-                    and silent_seconds >= min(self.max_silence_seconds, _LINGER_SECONDS)
-                ):
-                    return reported_end, _EXIT_DESCRIPTIONS[reported_end]
-                if self.max_silence_seconds and silent_seconds >= self.max_silence_seconds:
-                    return "silent", f"was silent for {_format_duration(self.max_silence_seconds)}"
-                if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
-                    return "limit", f"was stopped after {_format_duration(progress.most_seconds)}"
-                spent_dollars = None if reported_end else progress.dollars
-                if progress.most_dollars is not None and spent_dollars and spent_dollars >= progress.most_dollars:
-                    return "limit", f"was stopped after it had spent ${spent_dollars:.2f}"
+                if reason := find_reason_to_stop(progress, self.max_silence_seconds, self._reader.end):
+                    return reason
         except asyncio.CancelledError:
             # It is stopped from outside, so its silence so far was allowed.
             progress.alive = max(progress.alive, progress.seconds)

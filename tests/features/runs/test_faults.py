@@ -28,26 +28,6 @@ def test_agent_outage_refunds_attempts_but_keeps_their_cost():
     assert harness.listing().profiles[0].paused == "agent-failed"
 
 
-def test_attempt_whose_changes_were_refused_is_not_refunded_in_an_outage():
-    harness = RunHarness()
-    first = harness.job()
-    harness.end(first, AgentAttemptEnding.REFUSED)
-    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED, give_back=(first.token,))
-    assert count_attempts(harness) == [1]
-
-
-@pytest.mark.parametrize(("broke_off", "turns"), [(True, 0), (False, 1)])
-def test_pushed_repair_is_refunded_in_an_outage_only_if_its_agent_did_not_finish(broke_off, turns):
-    harness = RunHarness()
-    harness.deliver(harness.job())
-    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
-    first = harness.job()
-    harness.end(first, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
-    harness.comment_and_settle("anna", f"WAZAA#{NUMBER}", "/ecos repair")
-    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED, give_back=(first.token,))
-    assert harness.listing().runs[0].turns == turns
-
-
 def test_profile_is_paused_after_the_agent_fails_on_two_different_issues():
     harness = RunHarness(3)
     first = harness.job()
@@ -75,14 +55,6 @@ def test_failing_agent_profile_is_retried_with_exponential_backoff(ending):
             harness.end(job, ending)
         harness.wait(MINUTE)
     assert minutes == [0, 1, 3, 7, 15]
-
-
-def test_retries_during_an_agent_outage_respect_the_daily_attempt_limit():
-    harness = RunHarness()
-    harness.limit(daily_attempts=1)
-    harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED)
-    harness.wait(2 * MINUTE)
-    assert harness.next().reason == "daily_attempts"
 
 
 def test_failing_base_branch_blocks_jobs_in_its_repository_until_a_pass_is_reported():

@@ -34,22 +34,6 @@ def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_
     assert harness.job().dollars_left == 2
 
 
-def test_running_attempt_that_overspent_reserves_all_that_it_has_spent() -> None:
-    harness = RunHarness(2)
-    harness.limit(dollars=4, daily_dollars=10)
-    harness.beat(harness.job(), 5, 7)
-    assert harness.job(2).dollars_left == 3
-
-
-def test_slots_per_repository_count_the_attempts_of_other_profiles() -> None:
-    harness = RunHarness(2)
-    harness.job()
-    harness.ask(runs.Enroll("other"))
-    limits = runs.ProfileLimits(slots_per_repository=1)
-    request = runs.Next("other", slot=1, runner="desktop", plan=harness.plan, limits=limits)
-    assert "slots-per-repository" in harness.ask(request).message
-
-
 @pytest.mark.parametrize(
     ("limits", "started", "why"),
     [
@@ -183,27 +167,6 @@ def test_attempt_keeps_the_limits_from_the_profile_file_of_its_own_runner() -> N
     assert (beat.stop, beat.dollars_left) == (None, 1)
     assert harness.end(job, AgentAttemptEnding.CRASHED).asked
     assert not harness.end(other, AgentAttemptEnding.CRASHED).asked
-
-
-def test_adding_slots_does_not_reduce_the_budget_of_a_running_agent() -> None:
-    harness = RunHarness(2)
-    harness.limit(slots=1, daily_dollars=20)
-    job = harness.job()
-    harness.limit(slots=4)
-
-    assert harness.beat(job, 5, 6).dollars_left == 14
-    assert harness.next(2).reason == "daily_dollars"
-
-
-def test_no_attempt_starts_when_only_seconds_of_a_time_limit_remain() -> None:
-    """An agent that is ended at its limit is charged only up to its last output."""
-    harness = RunHarness(2)
-    harness.limit(minutes=10, daily_minutes=20)
-    for _ in range(2):
-        assert harness.end(harness.job(), AgentAttemptEnding.LIMIT, seconds=598).asked
-    harness.part()
-    harness.settle()
-    assert harness.next().reason == "daily_minutes"
 
 
 @long

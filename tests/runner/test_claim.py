@@ -1,0 +1,185 @@
+"""What a runner reports of an attempt's time and cost, and how it obeys the answers to its heartbeats."""
+
+import asyncio
+from contextlib import nullcontext
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from bot.errors import Outage
+from bot.features.runs.arguments import BeatResult, EndResult, PushedWork, RunnerJob
+from bot.record.clients import AgentAttemptEnding as Ending
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.attempt import claim as claim_module
+from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.folder import Folder, SavedAttempt
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.result import AttemptResult, PlannedPush
+
+pytestmark = pytest.mark.anyio
+ITEM = "acme/api#1"
+USERS_TOKEN = "madeup4471902356q"
+
+
+class ClaimHarness:
+    """Makes claims whose bot gives the ``answers`` in turn."""
+
+    def __init__(self, folder):
+        (folder / "issues").mkdir()
+        self.answers = []
+        self.requests = []
+        self.events = []
+        self.parts = RunnerParts(
+            profile=AgentLaunchProfile("coder"),
+            bot=SimpleNamespace(call=self.answer, call_with_retry=self.answer),
+            folder=Folder(folder),
+            pulls=SimpleNamespace(token=lambda: USERS_TOKEN),
+            workspaces=None,
+            environment={},
+            report=self.events.append,
+        )
+
+    async def answer(self, _, request):
+        self.requests.append(request)
+        return self.answers.pop(0)
+
+    def claim(self, **job):
+        named = {"item": ITEM, "repository": "acme/api", "number": 1, "title": "", "url": "", "language": "en"}
+        return AttemptClaim(self.parts, 1, RunnerJob(**named, attempt=1, token=10, **job), lambda _: None)
+
+
+@pytest.fixture
+def harness(tmp_path):
+    return ClaimHarness(tmp_path)
+
+
+def run_agent(claim, seconds, dollars):
+    claim.progress.on_start()
+    claim.progress.alive = seconds
+    claim.progress.dollars = dollars
+
+
+@pytest.mark.parametrize(
+    ("saved", "agent", "used"),
+    [
+        (SavedAttempt(9, "judge", seconds=90, dollars=9), None, (20, 1)),
+        (SavedAttempt(10, "judge", seconds=90, dollars=9), None, (90, 9)),
+        (SavedAttempt(10, "judge", seconds=5, dollars=0.5), None, (20, 1)),
+        (SavedAttempt(10, "agent", seconds=90, dollars=None), None, (92, None)),
+        (SavedAttempt(), (7, 2), (27, 3)),
+        (SavedAttempt(), (0, None), (20.001, None)),
+    ],
+)
+async def test_attempt_reports_all_that_the_bot_its_runner_or_its_agent_has_counted(harness, saved, agent, used):
+    harness.parts.folder.get_issue_files(ITEM).save_attempt(saved)
+    harness.answers += BeatResult(), EndResult("")
+    claim = harness.claim(seconds=20, dollars=1)
+    if agent:
+        run_agent(claim, *agent)
+
+    await claim.ensure_still_valid()
+    await claim.end(AttemptResult(Ending.CRASHED, ""))
+
+    assert [(request.seconds, request.dollars) for request in harness.requests] == [used, used]
+
+
+@pytest.mark.parametrize(("of_mend", "dollars"), [(None, 6.5), (1, 3.5)])
+async def test_restarted_runner_finds_what_the_agent_its_trial_and_its_mend_have_used(harness, of_mend, dollars):
+    claim = harness.claim(seconds_left=60, dollars_left=4)
+    run_agent(claim, 7, 2)
+    claim.trial_progress.alive = 1
+    claim.trial_progress.dollars = 0.5
+    mend = claim.begin_mending(LaunchJob(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    claim.progress.most_dollars = mend.dollars
+    run_agent(claim, 3, of_mend)
+    claim.begin_stage(claim.stage, claim.activity)
+    killed_while_mending = harness.claim()
+    claim.end_mending()
+
+    resumed = harness.claim()
+
+    assert (mend.minutes, resumed.seconds_used, resumed.dollars_spent) == (1, 11, dollars)
+    assert killed_while_mending.dollars_spent == dollars
+
+
+@pytest.mark.parametrize(
+    ("dollars", "answer", "limits", "may_run_again"),
+    [
+        (2, BeatResult(), (None, None), True),
+        (2, BeatResult(seconds_left=30, dollars_left=1), (37, 3), True),
+        (2, BeatResult(seconds_left=0, dollars_left=1), (0, 3), False),
+        (2, BeatResult(seconds_left=30, dollars_left=0), (37, 0), False),
+        (None, BeatResult(dollars_left=1), (None, 1), False),
+        (None, BeatResult(), (None, None), True),
+    ],
+)
+async def test_agent_may_use_what_the_last_heartbeat_has_left(harness, dollars, answer, limits, may_run_again):
+    harness.answers.append(answer)
+    claim = harness.claim()
+    run_agent(claim, 7, dollars)
+
+    await claim.ensure_still_valid()
+
+    assert (claim.progress.most_seconds, claim.progress.most_dollars) == limits
+    assert claim.may_run_agent_again is may_run_again
+
+
+@pytest.mark.parametrize(
+    ("stage", "job", "stop", "raised"),
+    [
+        ("agent", {}, Ending.LIMIT, asyncio.CancelledError),
+        ("judge", {}, Ending.LIMIT, None),
+        ("prepare", {"dollars_left": 0}, Ending.LIMIT, None),
+        ("prepare", {"seconds_left": 0}, Ending.LIMIT, None),
+        ("push", {}, Ending.STOPPED, asyncio.CancelledError),
+        ("push", {}, Ending.PUSH_FAILED, Outage),
+        ("judge", {}, Ending.PUSH_FAILED, None),
+    ],
+)
+async def test_bots_stop_ends_an_attempt_but_a_limit_spares_finished_work(harness, stage, job, stop, raised):
+    harness.answers.append(BeatResult(stop=stop))
+    claim = harness.claim(**job)
+    claim.begin_stage(stage, "")
+
+    with pytest.raises(raised) if raised else nullcontext():
+        await claim.ensure_still_valid()
+
+
+async def test_push_waits_until_the_bot_has_caught_up_and_checked_the_text_that_the_agent_got(harness, monkeypatch):
+    monkeypatch.setattr(claim_module, "STALE_POLL_INTERVAL_SECONDS", 0)
+    harness.answers += BeatResult(stale="behind"), BeatResult(stale="behind"), BeatResult()
+    harness.parts.folder.get_issue_files(ITEM).save_attempt(SavedAttempt(text_digest="given"))
+    claim = harness.claim(text_digest="newer")
+    claim.begin_stage("push", "")
+
+    await claim.ensure_still_valid()
+
+    assert [request.text_digest for request in harness.requests] == ["given"] * 3
+
+
+async def test_tokens_are_masked_in_events_and_reach_the_bot_only_as_fingerprints(harness):
+    harness.answers.append(BeatResult())
+    claim = harness.claim(issue_token="of-the-issue-7c41d", takes_fingerprints=True)
+
+    claim.report_event(RunnerEvent(event="notice", detail=f"{USERS_TOKEN} of-the-issue-7c41d"))
+    await claim.ensure_still_valid()
+
+    assert harness.events[0].detail == "*** ***"
+    assert len(harness.requests[0].fingerprints) == 2
+
+
+@pytest.mark.parametrize("takes_pushes", [True, False])
+async def test_push_is_announced_to_a_bot_that_takes_that_and_once_begun_is_not_stopped(harness, takes_pushes):
+    harness.answers.append(BeatResult())
+    claim = harness.claim(takes_pushes=takes_pushes, takes_results=takes_pushes)
+    push = PlannedPush(PushedWork(branch="ecos/1", commit="head"), passed="passed", broke_off=True)
+
+    await claim.ensure_still_valid(push)
+    claim.is_publishing = True
+    claim.stop(Ending.STOPPED, "too late")
+
+    (beat,) = harness.requests
+    assert (beat.pushing, beat.passed, beat.broke_off) == (push if takes_pushes else (None, None, False))
+    assert not claim.stopped.done()
