@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from bot.text.credential_files import is_likely_credential_path, redact_file_for_model
 from bot.text.fingerprints import find_secrets_by_fingerprint
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
@@ -93,3 +94,34 @@ def test_only_secrets_too_long_to_guess_are_fingerprinted_and_recognized() -> No
     assert len(fingerprints) == 1
     assert VALUE[-8:] not in str(fingerprints)
     assert [*find_secrets_by_fingerprint(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [VALUE, VALUE]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        'API_KEY: str = "{}"',
+        'api_key: str | None = Field(default="{}")',
+        'token := "{}"',
+        "'password' => '{}',",
+        'os.getenv("API_KEY", "{}")',
+        "define('DB_PASSWORD', '{}');",
+        'settings["token"] = "{}"',
+        'process.env.API_KEY || "{}"',
+        "<password>{}</password>",
+        "ENV API_KEY {}",
+        '"Authorization": "Bearer {}"',
+    ],
+)
+def test_secret_values_are_masked_in_common_source_code_syntaxes(line):
+    assert redact_file_for_model(line.format("a8f3k2j9d0s7h6")) == line.format("***")
+
+
+def test_credential_files_are_withheld_but_similarly_named_source_files_are_not():
+    withheld = (".env", "token.json", "api_keys.txt", "auth.json", ".dev.vars", "secrets/db.conf")
+    shown = (".env.example", "src/token.py", "design/tokens.json", "locales/fr/auth.json", "secrets/store.py")
+    assert tuple(filter(is_likely_credential_path, (*withheld, *shown))) == withheld
+
+
+@pytest.mark.parametrize("text", [BEGIN, f"key = 'npm_{NOISE}'"])
+def test_file_with_a_key_is_withheld_from_a_model(text):
+    assert redact_file_for_model(text) is None

@@ -13,7 +13,6 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.record.draft import DraftAuthorKind
-from bot.text.credential_files import is_likely_credential_path, redact_file_for_model
 from bot.vocabulary import Duration, RepoName
 from tests.features.split.reading_harness import World, propose
 
@@ -101,32 +100,6 @@ def test_planner_gets_no_answer_to_lookups_beyond_the_limit():
     world.split(PUBLIC_PLAN, [LookupQuestion(LookupKind.SEARCH, "cards")] * (MAX_LOOKUPS + 1))
 
     assert ["error" in answer for answer in world.answers[-2:]] == [False, True]
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        'API_KEY: str = "{}"',
-        'api_key: str | None = Field(default="{}")',
-        'token := "{}"',
-        "'password' => '{}',",
-        'os.getenv("API_KEY", "{}")',
-        "define('DB_PASSWORD', '{}');",
-        'settings["token"] = "{}"',
-        'process.env.API_KEY || "{}"',
-        "<password>{}</password>",
-        "ENV API_KEY {}",
-        '"Authorization": "Bearer {}"',
-    ],
-)
-def test_secret_values_are_masked_in_common_source_code_syntaxes(line):
-    assert redact_file_for_model(line.format("a8f3k2j9d0s7h6")) == line.format("***")
-
-
-def test_credential_files_are_withheld_but_similarly_named_source_files_are_not():
-    withheld = ("token.json", "api_keys.txt", "auth.json", ".dev.vars", "secrets/db.conf")
-    shown = ("src/token.py", "design/tokens.json", "locales/fr/auth.json", "secrets/store.py")
-    assert tuple(filter(is_likely_credential_path, (*withheld, *shown))) == withheld
 
 
 def test_planner_gets_no_code_or_comments_without_opt_in_and_the_proposal_names_the_setting():

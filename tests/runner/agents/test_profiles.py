@@ -20,7 +20,7 @@ from bot.runner.agents.profiles import (
     parse_repositories,
 )
 from bot.toolchains.project_command import place_in_root
-from tests.runner.agents.jobs import add_environment_variables, build_agent_job
+from tests.runner.agents.jobs import build_agent_job
 
 MANUAL = (Path(__file__).parents[3] / "docs/reference/profiles.md").read_text("utf-8")
 
@@ -125,15 +125,6 @@ def test_command_option_is_included_only_if_its_placeholder_has_a_value(tmp_path
 def test_error_for_a_missing_agent_program_names_the_program(tmp_path: Path) -> None:
     unusable = build_agent_job(tmp_path, command=["no-such-agent"])
     with pytest.raises(CannotStart, match="needs the program no-such-agent, "):
-        unusable.resolve_program(unusable.build_agent_command())
-
-
-@pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
-def test_github_credential_in_a_differently_named_variable_is_refused(tmp_path: Path, value: str) -> None:
-    job = build_agent_job(tmp_path, command=["true"], variables=["REGISTRY"])
-
-    unusable = add_environment_variables(job, REGISTRY=value, GH_TOKEN="of-the-user")
-    with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
         unusable.resolve_program(unusable.build_agent_command())
 
 

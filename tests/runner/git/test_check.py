@@ -12,7 +12,6 @@ pytestmark = pytest.mark.anyio
 KEY = "made-up-7c41d09e5b"
 UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
 """A made-up secret that only its form gives away."""
-KEY_HEADING = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
 MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
 
 
@@ -47,16 +46,6 @@ async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_th
     await publish_workspace(work, dict.fromkeys((*files, "wide.txt")))
     assert origin.files(work.branch) == [".env.example", "a.txt", "app/page.js", "site/page.js"]
     assert KEY not in run_git_command(origin.bare, "log", "-p", "--all")
-
-
-async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
-    origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
-    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"]))
-    files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
-    write_files(work.path, files | {"fixtures/key": KEY})
-    changes = await work.collect_changes()
-    assert changes.findings == {"fixtures/key": PathProblem.SECRET}
-    assert {*files} < {*changes.files}
 
 
 @pytest.mark.slow
@@ -156,16 +145,6 @@ async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
     assert origin.files(work.branch) == [".gitignore", "a.txt", "out/wanted.html"]
 
 
-async def test_new_private_key_files_are_flagged_but_a_moved_key_file_is_not(origin):
-    sample = KEY_HEADING + "c2FtcGxl" * 8
-    origin.push("main", {"old/key.pem": sample})
-    work = await origin.open_prepared_workspace()
-    private = {"deploy.pem": f"{KEY_HEADING}c2hvcnQ=\n", ".env-prod": "A=1", "id_rsa_deploy": "x"}
-    harmless = {"old/key.pem": None, "new/key.pem": sample, ".env_example": "", "id_rsa_a.pub": ""}
-    write_files(work.path, private | harmless)
-    assert (await work.collect_changes()).findings == dict.fromkeys(private, PathProblem.PRIVATE_FILE)
-
-
 @pytest.mark.parametrize("committed", [None, "\0other"])
 async def test_agents_stash_conflict_without_markers_is_detected(origin, committed):
     work = await origin.open_prepared_workspace()
@@ -209,39 +188,6 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     assert (await work.collect_changes()).findings == {"lib": PathProblem.CONFLICT}
 
 
-async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
-    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
-    with pytest.raises(ContentRefused, match=r"^\*\*\*\.json holds a secret"):
-        await publish_workspace(work, {f"{KEY}.json": "{}"})
-
-
-async def test_changed_file_is_refused_only_for_a_problem_that_github_does_not_have(origin, monkeypatch):
-    monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
-    monkeypatch.setattr(check, "_BATCH_BYTES", 100)
-    address = "file:///tree/.git/ecos-served/7"
-    known = {".env": "A=1", "big.bin": "x" * 1_001, "key.pem": KEY_HEADING, "old.lock": address}
-    origin.push("main", known | {"keys.py": KEY, "notes.md": MARKERS})
-    work = await origin.open_prepared_workspace(rules=PublishRules(SecretScanner([KEY])))
-    write_files(work.path, {path: f"{text}\nmore\n" for path, text in known.items()})
-    write_files(work.path, {"keys.py": f"{KEY} {UNKNOWN_TOKEN}", "notes.md": MARKERS * 2, "a.txt": f"{address}8"})
-    assert (await work.collect_changes()).findings == {
-        "keys.py": PathProblem.SECRET,
-        "notes.md": PathProblem.MARKERS,
-        "a.txt": PathProblem.SERVED_ADDRESS,
-    }
-
-
-async def test_allowed_folder_exempts_only_its_own_files_and_none_that_github_would_refuse(origin, monkeypatch):
-    monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
-    work = await origin.open_prepared_workspace(rules=PublishRules(allowed=["data"]))
-    exempt = {"data/token": UNKNOWN_TOKEN, "data/key": KEY_HEADING, "data/big": "x" * 2_000}
-    write_files(work.path, exempt | {"data/huge": "x" * 2_001, "database.py": UNKNOWN_TOKEN})
-    assert (await work.collect_changes()).findings == {
-        "data/huge": PathProblem.TOO_LARGE,
-        "database.py": PathProblem.SECRET,
-    }
-
-
 @pytest.mark.slow
 async def test_work_that_merges_the_base_is_checked_without_the_files_of_the_base(origin):
     work = await origin.open_prepared_workspace()
@@ -250,7 +196,3 @@ async def test_work_that_merges_the_base_is_checked_without_the_files_of_the_bas
     await work.prepare()
     write_files(work.path, {"b.txt": UNKNOWN_TOKEN})
     assert (await work.collect_changes()).findings == {"b.txt": PathProblem.SECRET}
-
-
-def test_workflow_file_is_recognised_in_any_case():
-    assert check.is_workflow_file(".GitHub/Workflows/ci.yml")

@@ -1,0 +1,171 @@
+"""Which change of a file may be published, and which files are litter."""
+
+from hashlib import sha256
+from pathlib import Path
+
+import pytest
+
+from bot.config.variables import NOTIFY_VARIABLE
+from bot.runner.git import check
+from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
+from bot.runner.git.clone import PushRejected
+from bot.runner.git.diff import ABSENT_MODE, FileChange
+from bot.runner.git.litter import find_litter
+from bot.runner.git.program import Git
+from bot.text.secrets import SecretScanner
+
+KEY = "made-up-7c41d09e5b"
+UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
+"""A made-up secret that only its form gives away."""
+KEY_HEADING = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
+MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
+ADDRESS = "file:///tree/.git/ecos-served/7"
+RULES = PublishRules(SecretScanner([KEY]), allowed=("data", "*.fixture"), siblings=(Path("/work/core"),))
+
+
+async def find_problems(files, *parents):
+    """Check a commit with ``files``, given the files of each of its ``parents``."""
+    blobs = {}
+
+    def store(text):
+        object_id = sha256(repr(text).encode()).hexdigest()
+        if text is None:
+            return ABSENT_MODE, object_id
+        blobs[object_id] = text
+        return "100644", object_id
+
+    def compare(path, parent):
+        (old_mode, old_id), (new_mode, new_id) = store(parent.get(path)), store(files.get(path))
+        return FileChange(path, old_mode, new_mode, old_id, new_id)
+
+    async def git(command, *options, stdin=""):
+        """Answer ``cat-file`` from the blobs. No commit has a manifest that names a sibling."""
+        ids = [object_id for object_id in stdin.split() if object_id in blobs]
+        ends = {object_id: f"{blobs[object_id]}\n" if "--batch" in options else "" for object_id in ids}
+        return "".join(f"{object_id} blob {len(blobs[object_id])}\n{ends[object_id]}" for object_id in ids)
+
+    diffs = {
+        str(number): {path: compare(path, parent) for path in files | parent if files.get(path) != parent.get(path)}
+        for number, parent in enumerate(parents)
+    }
+    return await check_changes(git, diffs, {}, RULES)
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("path", "before", "after", "problem"),
+    [
+        ("a.py", "one", "two", None),
+        ("a.py", KEY, None, None),
+        ("a.py", None, KEY, "SECRET"),
+        ("a.py", "one", UNKNOWN_TOKEN, "SECRET"),
+        ("a.py", None, "\0".join(KEY), "SECRET"),
+        ("a.py", KEY, f"{KEY} more", None),
+        ("a.py", KEY, f"{KEY} {UNKNOWN_TOKEN}", "SECRET"),
+        (f"{KEY}.json", None, "{}", "SECRET"),
+        ("web/.env.local", None, "A=1", "PRIVATE_FILE"),
+        ("id_rsa_deploy", None, "x", "PRIVATE_FILE"),
+        ("id_rsa_a.pub", None, "x", None),
+        (".env", "A=1", "A=2", None),
+        (".env-prod", None, "A=1", "PRIVATE_FILE"),
+        (".env.example", None, "A=", None),
+        (".env_example", None, "A=", None),
+        ("deploy.pem", None, KEY_HEADING, "PRIVATE_FILE"),
+        ("deploy.pem", KEY_HEADING, f"{KEY_HEADING}more", None),
+        ("sample.pem", None, KEY_HEADING, None),
+        ("big", None, "x" * 200, None),
+        ("big", "x" * 200, "x" * 201, "TOO_LARGE"),
+        ("big", "x" * 201, "x" * 400, None),
+        ("big", "x" * 201, "x" * 401, "TOO_LARGE"),
+        ("notes.md", None, MARKERS, "MARKERS"),
+        ("notes.md", MARKERS, f"{MARKERS}more", None),
+        ("notes.md", MARKERS, MARKERS * 2, "MARKERS"),
+        ("a.lock", "one", ADDRESS, "SERVED_ADDRESS"),
+        ("a.lock", ADDRESS, f"{ADDRESS} more", None),
+        ("requirements.txt", None, "-e ../core", "SIBLING_PATH"),
+        ("requirements.txt", None, "core @ file:///work/core", "SIBLING_PATH"),
+        ("requirements.txt", None, "-e ../other # not ../core", None),
+        ("README.md", None, "-e ../core", None),
+        ("Gemfile", None, "gem 'core', path: '../core'", "SIBLING_PATH"),
+        ("package.json", None, '{"scripts": {"a": "cd ../core"}}', None),
+        ("package.json", None, '{"dependencies": {"core": "file:../core"}}', "SIBLING_PATH"),
+        # An allowed path is exempt from all but a known secret and what GitHub would refuse.
+        ("data/.env", None, KEY_HEADING + MARKERS + UNKNOWN_TOKEN, None),
+        ("data/requirements.txt", None, "-e ../../core", None),
+        ("data/key", None, KEY, "SECRET"),
+        ("a.fixture", None, "x" * 400, None),
+        ("a.fixture", None, "x" * 401, "TOO_LARGE"),
+        ("database.py", None, UNKNOWN_TOKEN, "SECRET"),
+    ],
+    ids=lambda value: str(value)[:20],
+)
+async def test_file_is_refused_only_for_a_problem_that_github_does_not_have(monkeypatch, path, before, after, problem):
+    monkeypatch.setattr(check, "MAX_FILE_BYTES", 200)
+    assert await find_problems({path: after}, {path: before}) == ({path: PathProblem[problem]} if problem else {})
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("files", "parents", "refused"),
+    [
+        ({"new.py": KEY}, [{"old.py": KEY}], set()),
+        ({".env": "A=1", "a.py": KEY}, [{}, {".env": "A=1"}], {"a.py"}),
+        (
+            {".env": "A=2", "a.md": f"{MARKERS}more", "a.py": f"{KEY} more"},
+            [{}, {".env": "A=1", "a.md": MARKERS, "a.py": KEY}],
+            set(),
+        ),
+        ({"a.py": KEY * 9, "b.py": KEY, "c.py": KEY * 9, "d.py": KEY * 2}, [{}], {"a.py", "b.py", "c.py", "d.py"}),
+    ],
+)
+async def test_all_files_are_checked_except_for_what_was_moved_or_merged_in(monkeypatch, files, parents, refused):
+    monkeypatch.setattr(check, "_BATCH_BYTES", 100)
+    assert (await find_problems(files, *parents)).keys() == refused
+
+
+def test_secret_is_masked_in_the_name_of_a_refused_file_and_in_githubs_refusal():
+    assert describe_findings({f"{KEY}.json": PathProblem.SECRET}, RULES.secrets).startswith("***.json holds a secret")
+    assert PushRejected("", errors=f"remote: found {KEY}").describe_reason(RULES.secrets) == "found ***"
+
+
+@pytest.mark.parametrize(
+    ("path", "is_workflow"),
+    [(".GitHub/Workflows/ci.yml", True), (".github/workflows/run.sh", True), (".github/dependabot.yml", False)],
+)
+def test_each_file_in_the_folder_of_workflows_is_one_in_any_case(path, is_workflow):
+    assert is_workflow_file(path) is is_workflow
+
+
+@pytest.mark.parametrize(
+    ("output", "errors", "is_stale", "is_about_content"),
+    [
+        ("! [rejected] (stale info)", "", True, False),
+        ("! [remote rejected]", "cannot lock ref", True, False),
+        ("! [remote rejected]", "GH013: GITHUB PUSH PROTECTION", False, True),
+        ("! [remote rejected]", "no b.txt here", False, True),
+        ("! [remote rejected]", "GH007: private address", False, False),
+    ],
+)
+def test_rejected_push_is_the_agents_fault_only_if_the_reason_is_a_file(output, errors, is_stale, is_about_content):
+    rejection = PushRejected("", output, errors)
+    assert (rejection.is_stale, rejection.is_about_content(["b.txt"])) == (is_stale, is_about_content)
+
+
+def test_caches_packages_and_an_agents_own_files_are_litter():
+    litter = {
+        "src/__pycache__/a.pyc": "src/__pycache__/",
+        "web/node_modules/x/i.js": "web/node_modules/",
+        "env/pyvenv.cfg": "env/",
+        "env/bin/pip": "env/",
+        "opencode.json": "opencode.json",
+    }
+    assert find_litter([*litter, "CACHEDIR.TAG", "src/cache.py", "environment.py", "web/opencode.json"]) == litter
+
+
+def test_runners_git_runs_no_hook_and_gets_no_variable_that_redirects_or_traces_it():
+    git = Git.from_user_environment(
+        {"GIT_DIR": "a", "GIT_TRACE": "1", NOTIFY_VARIABLE: "a", "GIT_SSH": "a", "HOME": "a"}
+    )
+
+    assert git.environment.keys() == {"GIT_SSH", "HOME", "GIT_TERMINAL_PROMPT", "GIT_ASKPASS", "LC_ALL"}
+    assert (git.settings["core.hooksPath"], git.settings["core.fsmonitor"]) == ("/dev/null", "false")
