@@ -5,6 +5,7 @@ import pytest
 from bot.state.check_judge import (
     CheckOutcome,
     CheckResult,
+    classify_conclusion,
     clean_check_name,
     judge_checks,
     list_check_names,
@@ -67,3 +68,28 @@ def test_expected_job_is_missing_only_after_the_workflows_have_ended(outcome, mi
 def test_name_of_a_check_becomes_one_short_line_without_backticks():
     assert clean_check_name("a`\n\n\x1b\u202eb") == "a' b"
     assert clean_check_name("x" * 500) == "x" * 100 + "…"
+
+
+@pytest.mark.parametrize(
+    ("conclusions", "outcome"),
+    [
+        (["success", "neutral", "skipped"], "passed"),
+        (["success", None], "running"),
+        (["success", "pending"], "running"),
+        *(
+            ([word, None, "success"], "failed")
+            for word in ("failure", "error", "timed_out", "startup_failure", "cancelled", "new")
+        ),
+    ],
+)
+def test_commit_has_failed_if_any_check_ended_without_passing(conclusions, outcome):
+    assert judge_checks([make_check(str(word), classify_conclusion(word)) for word in conclusions]).outcome == outcome
+
+
+def test_failed_job_counts_only_through_its_workflow_run():
+    assert judge_checks([make_check("CI"), make_check("tests", "failed", is_job=True)]).outcome == "passed"
+
+
+def test_expected_check_that_is_no_job_is_missing_while_others_run_and_a_skipped_one_is_not():
+    report = judge_checks([make_check("CI", "running"), SKIPPED], [LINT, TESTS])
+    assert (list_check_names(report.missing), report.skipped) == (("lint",), (SKIPPED,))

@@ -51,6 +51,7 @@ def compared(uncovered=(), **comparison):
 
 
 BROKEN_OFF = replace(commit(), broke_off=True)
+MERGE_OF_BASE = JudgedCommit(1, "", replace(commit().proof, merged_onto="0"))
 STORIES = {
     "nothing-found": [
         ("no-reviewer", commit()),
@@ -67,6 +68,10 @@ STORIES = {
         ("reviewer-agrees", commit(review=OBJECTS), commit(review=AGREES)),
         ("reviewer-agrees", BROKEN_OFF, commit(review=AGREES)),
         ("reviewer-agrees", answer("Whole plan: XML", "cannot-tell")),
+        ("reviewer-agrees", commit(review=AGREES), MERGE_OF_BASE),
+        ("tests-hold", commit(), BROKEN_OFF, commit()),
+        ("tests-hold", commit("pass", before=ONE, after=ONE, skips_earlier_tests=True)),
+        ("tests-hold", commit("pass", had_no_test=True), commit()),
     ],
     "not-checked": [
         ("no-record",),
@@ -89,6 +94,13 @@ STORIES = {
         ("reviewer-objects", commit(review=OBJECTS), commit(review=FAILED)),
         ("reviewer-objects", answer("XML", "not-met")),
         ("broke-off", BROKEN_OFF, commit()),
+        ("broke-off", BROKEN_OFF, replace(commit(review=AGREES), broke_off=True), commit()),
+        ("broke-off", BROKEN_OFF, commit(review=FAILED)),
+        ("failures-ignored", commit(ignored_failures=("test_vat",))),
+        ("fewer-tests", commit("pass", before=ONE, after=SuiteCounts(1, skipped=1), skips_earlier_tests=True)),
+        ("fewer-tests", commit("pass", before=TWO, had_no_test=True)),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), commit()),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), JudgedCommit(1, "")),
     ],
 }
 
@@ -131,3 +143,30 @@ def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():
     encoded = encode_document(clean_proof(proof, lambda text: text.replace("secret", "***")))
     assert len(encoded) < MAX_PROOF_BYTES
     assert b"secret" not in encoded
+
+
+@pytest.mark.parametrize(
+    ("commits", "causes"),
+    [
+        ([commit()], {"tests-hold", "no-reviewer"}),
+        (
+            [commit(review=AGREES), replace(commit(adds_no_test=True), commit="1", is_repair=True)],
+            {"tests-hold", "review-outdated"},
+        ),
+        (
+            [JudgedCommit(1, "", CommitProof(uncovered_folders=("web",)), has_test_command=False)],
+            {"no-test-command", "no-reviewer"},
+        ),
+    ],
+)
+def test_verdict_gives_no_reason_that_does_not_hold(commits, causes):
+    assert {reason.cause for reason in judge_issue(commits).reasons} == causes
+
+
+def test_work_is_not_checked_once_its_pull_request_has_untested_commits():
+    assert judge_issue([commit()], has_untested_commits=True).verdict == "not-checked"
+
+
+def test_only_the_commands_that_failed_are_said_to_have_old_failures():
+    work = compared(old_failures=("test_vat",), failed_commands=("make",))
+    assert split_checking_commands(["lint", "make"], work) == (["lint"], ["make"])

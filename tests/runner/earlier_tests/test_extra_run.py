@@ -39,7 +39,6 @@ def machine(machine):
     return machine
 
 
-@pytest.mark.slow
 async def test_weakened_work_is_published_as_it_is_and_imitated_results_change_nothing(machine, tmp_path):
     runs = tmp_path / "runs"
     machine.configure(wrapper=("env", "WRAPPED=yes"))

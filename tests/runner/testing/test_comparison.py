@@ -1,5 +1,7 @@
 """What passed must still pass: the pure rules that compare two runs, and that combine two tries."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.runner.testing.comparison import compare_runs
@@ -7,8 +9,9 @@ from bot.runner.testing.results import SetUpFailure, SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.new_projects import is_for_new_project
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.suites.conventions import RunCounts, RunReport
 from bot.toolchains.toolchain import ProjectFiles
-from tests.runner.testing.harness import build_run
+from tests.runner.testing.harness import build_command_run, build_run
 
 FAILED_SET_UP = SuiteRun(set_up_failure=SetUpFailure(ProjectCommand(("npm", "ci")), "npm ci", "it failed"))
 
@@ -53,6 +56,9 @@ def describe(comparison):
         ("-a", "-a", "unchecked"),
         ("-a", "-a +new", "fine"),
         ("!", "", "fine"),
+        ("-a", "!", "unchecked"),
+        ("+a +c -b", "+a +new !", "command"),
+        ("+a -b text", "+a ! text", "unchecked"),
     ],
 )
 def test_failure_is_new_unless_the_earlier_run_shows_the_same_tests_failing(before, after, expected):
@@ -97,6 +103,11 @@ def test_comparison_is_impossible_only_if_no_command_can_be_compared(before, aft
         ("+a -b text", "+a text", ()),
         ("!", "", ("test",)),
         ("-a", "", ("test",)),
+        ("!", "!", ()),
+        ("!", "+a -b", ()),
+        ("", "", ()),
+        ("+a -b", "", ()),
+        ("-a", "+a", ("a",)),
     ],
 )
 def test_only_a_test_that_now_passes_is_mended_and_not_one_that_was_removed(before, after, mended):
@@ -117,6 +128,11 @@ def test_only_a_test_that_now_passes_is_mended_and_not_one_that_was_removed(befo
         ("+a -b[17] text", "+a -b[42] text", ("b[42]",), ()),
         ("+a -b", "!", ("b",), ()),
         ("!", "!", (), ()),
+        ("+a", "+a", None, ()),
+        ("+a", "-a", None, ("a",)),
+        ("!", "+a -b", ("b",), ()),
+        ("+a -b -c", "+a -c", ("c",), ()),
+        ("+a -c", "+a -b -c", ("b", "c"), ()),
     ],
 )
 def test_only_what_fails_in_both_tries_counts_as_failed(first, second, failing, unsteady):
@@ -151,3 +167,17 @@ def test_command_is_for_a_new_project_only_if_the_work_adds_what_it_starts_from(
     base = build_files(before.split())
     work = build_files([*before.split(), added])
     assert is_for_new_project(ProjectCommand(tuple(command.split()), folder), base, work) == is_new
+
+
+def test_steps_after_an_old_failure_are_not_checked():
+    run = SuiteRun((replace(build_command_run("+a -b"), hides_later_steps=True),))
+    assert describe(compare_runs(run, run)) == "unchecked"
+
+
+def test_command_that_finds_no_test_or_runs_out_of_time_makes_no_comparison_possible():
+    without_tests = replace(build_command_run("", "unit"), report=RunReport(RunCounts(0, 0)))
+    timed_out = replace(build_command_run("+a !"), is_timed_out=True)
+    run = SuiteRun((without_tests, timed_out))
+
+    assert not compare_runs(run, run).is_possible
+    assert (run.is_complete, FAILED_SET_UP.is_complete) == (False, False)
