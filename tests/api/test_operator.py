@@ -156,3 +156,15 @@ def test_operator_endpoint_answers_client_disconnect_with_400_without_raising(ho
     answer = asyncio.run(OperatorEndpoint(TOKEN, house.speak).handle_request(Request(scope, receive)))
 
     assert (answer.status_code, house.spoken) == (400, [])
+
+
+@pytest.mark.parametrize(
+    ("peer", "token", "is_terminal"),
+    [("127.0.0.1", TOKEN, True), ("127.0.0.1", "other", False), ("192.0.2.1", TOKEN, False)],
+)
+def test_request_is_the_terminals_only_from_this_machine_and_with_its_token(
+    peer: str, token: str, is_terminal: bool
+) -> None:
+    headers = [(b"host", b"localhost"), (b"authorization", f"Bearer {token}".encode())]
+    request = Request({"type": "http", "client": (peer, 1), "headers": headers})
+    assert OperatorEndpoint(TOKEN, pytest.fail).is_from_terminal(request) is is_terminal

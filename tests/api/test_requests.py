@@ -15,7 +15,7 @@ from starlette.datastructures import Headers
 from starlette.requests import Request
 from starlette.routing import Route
 
-from bot.api.operation import Operation, OperationEffect
+from bot.api.operation import CallerRight, Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
@@ -23,7 +23,7 @@ from bot.api.server import get_socket_url, open_listening_socket
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
-from bot.messaging.jsonrpc import MAX_DEADLINE_MS
+from bot.messaging.jsonrpc import FORBIDDEN, MAX_DEADLINE_MS
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from bot.vocabulary import Duration
@@ -58,7 +58,9 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
-    endpoint = RpcEndpoint([ECHO], echo.run, echo.caller, ReplicaGroup())
+    endpoint = RpcEndpoint(
+        [ECHO, replace(ECHO, name="work", right=CallerRight.WORKER)], echo.run, echo.caller, ReplicaGroup()
+    )
     with serve_app(Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])) as echo.url:
         yield echo
 
@@ -131,6 +133,7 @@ WRONG = {
     "no gzip": (request(), ZIPPED, 200, -32700),
     "a batch": (b"[]", {}, 200, -32600),
     "no method": (request(method="x"), {}, 200, -32601),
+    "no right": (request(method="work"), {}, 200, FORBIDDEN),
     "wrong params": (request(params=[1]), {}, 200, -32602),
     "too large when unpacked": (gzip.compress(bytes(100 * MAX_NON_WORKER_BODY_BYTES)), ZIPPED, 413, -32600),
     "10 MB": (request(params=["a" * 10_000_000]), {}, 413, -32600),

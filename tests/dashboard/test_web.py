@@ -265,3 +265,11 @@ def test_vendored_scripts_match_the_checksums_of_their_npm_releases() -> None:
         "panzoom.min.js": "3ce354ef7b493efb62a4d4acaaf86fa2d6027eb629857a4e144041de1a112c1e",
     }
     assert {path.stem for path in folder.glob("*.LICENSE")} == {"htmx", "idiomorph", "panzoom"}
+
+
+@pytest.mark.parametrize(("key", "status"), [("printed", 200), ("other", 401), ("", 401)])
+def test_only_the_printed_key_signs_the_operator_in(site: Site, key: str, status: int) -> None:
+    visitor = site.visitor()
+    visitor.dashboard.settings = replace(visitor.dashboard.settings, client_id="", key="printed")
+    visitor.get(f"/?key={key}")
+    assert visitor.get("/all").status_code == status

@@ -1,0 +1,233 @@
+"""What the holder of a token may call, see and work on."""
+
+import pytest
+
+from bot.api.calls import OperationRunner
+from bot.api.operation import CallerRight, HandlerParts, Operation
+from bot.api.rpc.server import has_right
+from bot.errors import Outage, UserMistake
+from bot.features.claims.tools.arguments import Ask
+from bot.features.runs.arguments import ListSiblings
+from bot.features.runs.pin_arguments import ListPrivateDependencies
+from bot.features.runs.service.handlers import _build_agent_caller
+from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
+from bot.frozen import replace
+from bot.messaging.tokens import OPERATOR_GRANT
+from bot.record.clients import ApiTokenGrant
+from bot.record.policy import Agent
+from bot.state.feature_tables.agents import AGENTS
+from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
+from bot.text.secrets import SecretScanner
+from bot.vocabulary import Permission
+from tests.api.caller_harness import AGENT_GRANT, AccessHarness, build_agent_rows
+from tests.state.harness import (
+    ANNA,
+    API,
+    API_NAME,
+    DOCS,
+    DOCS_ISSUE,
+    ISSUE,
+    NOW,
+    OTHER_ISSUE,
+    WEB,
+    WEB_ISSUE,
+    WEB_NAME,
+    build_state,
+    change_repository,
+    put_out_of_reach,
+)
+
+pytestmark = pytest.mark.anyio
+ALL = {API, WEB, DOCS}
+WORKER_GRANT = ApiTokenGrant("worker", queues=("crews",))
+ISSUE_GRANT = replace(AGENT_GRANT, only=ISSUE)
+SECRET = "madeup4471902356q"
+
+
+@pytest.mark.parametrize(
+    ("grant", "rights"),
+    [
+        (OPERATOR_GRANT, {"TERMINAL", "AGENT", "RUNNER"}),
+        (AGENT_GRANT, {"AGENT", "RUNNER"}),
+        (WORKER_GRANT, {"WORKER"}),
+        (ApiTokenGrant("reader", everything=True), set()),
+    ],
+)
+def test_each_kind_of_token_has_only_its_own_rights(grant, rights):
+    assert {right.name for right in CallerRight if has_right(grant, right)} == rights
+
+
+@pytest.mark.parametrize(
+    ("grant", "visible"),
+    [
+        (ApiTokenGrant("reader"), {DOCS}),
+        (ApiTokenGrant("reader", everything=True), ALL),
+        (ApiTokenGrant("reader", user=ANNA), {WEB, DOCS}),
+        (ApiTokenGrant("reader", repository=API), {API, DOCS}),
+        (AGENT_GRANT, {WEB, DOCS}),
+    ],
+)
+async def test_token_sees_what_its_user_or_repository_may_and_nothing_that_is_out_of_reach(grant, visible):
+    harness = AccessHarness(build_state(*build_agent_rows(user=ANNA)), {(ANNA, WEB): "read"})
+    assert await harness.access.filter_visible(grant, [*ALL, 77]) == visible
+
+    harness.state = put_out_of_reach(harness.state, DOCS)
+    assert await harness.access.filter_visible(grant, ALL) == visible - {DOCS}
+
+
+@pytest.mark.parametrize(
+    ("grant", "rows", "sees", "works"),
+    [
+        (OPERATOR_GRANT, [], ALL, ALL),
+        (WORKER_GRANT, [], set(), set()),
+        (AGENT_GRANT, build_agent_rows(), ALL, ALL),
+        (AGENT_GRANT, build_agent_rows(API_NAME), {API, DOCS}, {API}),
+        (AGENT_GRANT, build_agent_rows(user=ANNA), ALL, {API}),
+        (AGENT_GRANT, build_agent_rows(WEB_NAME, user=ANNA), {WEB, DOCS}, set()),
+        (ISSUE_GRANT, build_agent_rows(), {API, DOCS}, {API, DOCS}),
+        (replace(AGENT_GRANT, only=DOCS_ISSUE), build_agent_rows(), {DOCS}, {DOCS}),
+    ],
+)
+async def test_agent_works_in_its_own_repositories_with_at_most_its_users_role(grant, rows, sees, works):
+    harness = AccessHarness(build_state(*rows), {(ANNA, API): "triage", (ANNA, WEB): "read"})
+    caller = await harness.build_caller(grant)
+    assert (caller.sees, caller.works) == (sees, works)
+
+
+@pytest.mark.parametrize(
+    ("rows", "advice"),
+    [
+        ([], "not registered"),
+        (build_agent_rows(user=ANNA)[:1], "has to comment"),
+        ([*build_agent_rows(API_NAME, user=ANNA), (AGENTS, "coder", Agent("coder", user="anna"))], "has to comment"),
+    ],
+)
+async def test_agent_may_do_nothing_unless_it_is_registered_as_its_user_has_confirmed_it(rows, advice):
+    with pytest.raises(UserMistake, match=advice):
+        await AccessHarness(build_state(*rows)).build_caller()
+
+
+@pytest.mark.parametrize(("elapsed", "role"), [(59_999, "WRITE"), (60_000, "NONE"), (-1, "NONE")])
+async def test_role_that_was_taken_away_ends_within_a_minute(elapsed, role):
+    harness = AccessHarness(build_state(), {(ANNA, API): "write"})
+    await harness.access.fetch_role(ANNA, API)
+    harness.roles.clear()
+    harness.now += elapsed
+    assert await harness.access.fetch_role(ANNA, API) is Permission[role]
+
+
+async def test_outage_of_github_keeps_no_role_and_reveals_no_hidden_repository():
+    harness = AccessHarness(build_state(), {(ANNA, API): "write"})
+    await harness.access.filter_visible(ApiTokenGrant("reader", user=ANNA), ALL)
+    harness.is_github_down = True
+    harness.now += 60_000
+
+    assert await harness.access.fetch_role(ANNA, WEB) is Permission.NONE
+    for repo in (API, DOCS):
+        with pytest.raises(Outage):
+            await harness.access.fetch_role(ANNA, repo)
+
+
+@pytest.mark.parametrize(
+    ("grant", "reference", "refusal"),
+    [
+        (AGENT_GRANT, "acme/web#1", "is no issue that you can see"),
+        (AGENT_GRANT, "acme/api#77", "is no issue that you can see"),
+        (AGENT_GRANT, "acme/docs#1", "may not work on"),
+        (ISSUE_GRANT, "acme/api#2", "for one issue"),
+    ],
+)
+async def test_agent_is_refused_an_issue_that_is_hidden_or_not_its_own(grant, reference, refusal):
+    caller = await AccessHarness(build_state(*build_agent_rows(API_NAME))).build_caller(grant)
+
+    assert caller.resolve_workable_item("acme/api#1") == ISSUE
+    with pytest.raises(UserMistake, match=refusal):
+        caller.resolve_workable_item(reference)
+
+
+@pytest.mark.parametrize(("grant", "agent"), [(AGENT_GRANT, "coder"), (OPERATOR_GRANT, "other")])
+async def test_only_the_terminal_acts_as_the_profile_that_it_names(grant, agent):
+    harness = AccessHarness(build_state(*build_agent_rows(), agents=(Agent("other"),)))
+    caller = await _build_agent_caller(await harness.build_caller(grant), "other")
+    assert (caller.holder.agent, caller.for_terminal) == (agent, grant == OPERATOR_GRANT)
+
+
+@pytest.mark.parametrize(
+    ("policy", "own", "shared"),
+    [
+        ({"trust": ((API_NAME, WEB_NAME),)}, (), []),
+        ({"trust": ((API_NAME, WEB_NAME),), "share_code": ((API_NAME, WEB_NAME),)}, (), [WEB]),
+        ({"trust": ((API_NAME, WEB_NAME),), "share_code": ((API_NAME, WEB_NAME),)}, (API_NAME,), []),
+    ],
+)
+async def test_runner_gets_private_code_only_if_it_is_shared_and_its_agent_may_see_it(policy, own, shared):
+    caller = await AccessHarness(build_state(*build_agent_rows(*own), **policy)).build_caller()
+    named = {"profile": "coder", "repository": "acme/api", "named": ("acme/web", "acme/docs")}
+
+    assert [row.id for row in (await list_siblings(caller, ListSiblings(**named))).allowed] == [*shared, DOCS]
+    assert [row.id for row in await list_private_dependencies(caller, ListPrivateDependencies(**named))] == shared
+
+
+async def run_echo(grant, claimed, **fields):
+    """Run an operation that returns its arguments. Return those, and the issues whose claims were renewed."""
+    renewed = []
+
+    async def renew(claims):
+        renewed.extend(claims)
+
+    async def echo(_, params):
+        return params
+
+    claim = (CLAIMS, claimed, Claim(ClaimHolder("coder"), 10, 1, NOW))
+    harness = AccessHarness(build_state(*build_agent_rows(), claim))
+    fingerprints = SecretScanner([SECRET]).compute_fingerprints()
+    runner = OperationRunner(HandlerParts(()), harness.access, harness.ports, renew, lambda _: fingerprints)
+    operation = Operation("echo", Ask, Ask, lambda _: echo, **{"right": CallerRight.AGENT} | fields)
+    return await runner.run(operation, grant, Ask("acme/api#1", f"Is it {SECRET}?")), renewed
+
+
+async def test_token_of_one_issue_has_its_texts_masked_and_renews_no_claim():
+    assert await run_echo(ISSUE_GRANT, ISSUE, for_runs=True) == (Ask("acme/api#1", "Is it ***?"), [])
+
+
+@pytest.mark.parametrize(
+    ("grant", "claimed", "for_runs", "refusal"),
+    [
+        (ISSUE_GRANT, ISSUE, False, "allows only"),
+        (ISSUE_GRANT, OTHER_ISSUE, True, "has ended"),
+        (replace(ISSUE_GRANT, instance="laptop-2"), ISSUE, True, "has ended"),
+    ],
+)
+async def test_token_of_one_issue_calls_only_its_tools_and_only_while_its_claim_lasts(
+    grant, claimed, for_runs, refusal
+):
+    with pytest.raises(UserMistake, match=refusal):
+        await run_echo(grant, claimed, for_runs=for_runs)
+
+
+@pytest.mark.parametrize(
+    ("fields", "renewed"), [({}, [ISSUE]), ({"local": True}, [ISSUE]), ({"right": CallerRight.RUNNER}, [])]
+)
+async def test_agents_call_renews_its_claims_and_a_runners_call_does_not(fields, renewed):
+    assert (await run_echo(AGENT_GRANT, ISSUE, **fields))[1] == renewed
+
+
+async def test_agent_has_its_users_right_and_no_claim_where_it_may_only_read():
+    claims = [(CLAIMS, item, Claim(ClaimHolder("coder", "anna"), 10, 1, NOW)) for item in (ISSUE, WEB_ISSUE)]
+    harness = AccessHarness(
+        build_state(*build_agent_rows(user=ANNA), *claims), {(ANNA, API): "write", (ANNA, WEB): "read"}
+    )
+    caller = await harness.build_caller()
+
+    provenance = await caller.fetch_provenance(API)
+
+    assert (provenance.by, provenance.login, provenance.right) == (ANNA.id, "agent coder for anna", Permission.WRITE)
+    assert caller.list_own_claims().keys() == {ISSUE}
+
+
+async def test_nobody_has_a_role_where_ecos_is_not_installed_or_cannot_reach():
+    state = put_out_of_reach(change_repository(build_state(), API, installation=None), WEB)
+    harness = AccessHarness(state, {(ANNA, repo): "admin" for repo in ALL})
+
+    assert [await harness.access.fetch_role(ANNA, repo) for repo in (API, WEB, 77)] == [Permission.NONE] * 3
+    assert WEB not in (await harness.build_caller(OPERATOR_GRANT)).sees

@@ -1,0 +1,139 @@
+"""Which role a command needs, and whose texts are no commands at all."""
+
+import pytest
+
+from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.inputs.situation import build_situation, build_text_request
+from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
+from bot.orchestrator.rules.command import handle_commands
+from bot.record.action import Reply
+from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.observed import STAND_IN_USER_ID
+from bot.record.policy import Agent
+from bot.record.snapshots import Actor, CommentSnapshot, Source
+from bot.runner.publishing.disarm import disarm_text, quote_disarmed
+from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
+from bot.vocabulary import HOUR, Permission
+from tests.state import harness
+from tests.state.harness import ANNA, API, APP, BOB, BOT, DOCS, INSTALLATION, ISSUE, NOW, apply_facts, build_state
+
+AGENT = Agent("helper", bot=BOT.login)
+
+
+def decide_comment(text, roles, state=None, by=ANNA, app=APP, **fields):
+    """Decide a comment on ``ISSUE``. ``roles`` has the writer's role in each repository."""
+    state = state or build_state()
+    source = Source("delivery", INSTALLATION, state.repositories[API].snapshot, by)
+    written = CommentWritten(source, state.items[ISSUE], CommentSnapshot(4, by, "comment", NOW, NOW), **fields)
+    texts = fetch_and_parse_texts(
+        build_text_request(written, state, app), {"comment": text, "earlier": "/ecos stop"}.get
+    )
+    observed = harness.build_situation(state, {(by, repo): role for repo, role in roles.items()}).observed
+    return handle_commands(written, build_situation("cause", written, replace(observed, app=app), state, texts))
+
+
+def list_mistakes(decision):
+    messages = (message for action in decision.actions if isinstance(action, Reply) for message in action.messages)
+    return [message.kind for message in messages if isinstance(message, MistakeNoted)]
+
+
+def lower(role):
+    return Permission(role.value - 1)
+
+
+@pytest.mark.parametrize(
+    ("role", "command"),
+    [
+        (role, command)
+        for role, commands in {
+            Permission.READ: ("status",),
+            Permission.TRIAGE: ("claim", "release", "done", "stop", "repair", "approve-text", "track", "split"),
+            Permission.WRITE: ("approve", "reject", "drop", "merge"),
+            Permission.MAINTAIN: ("mute", "adopt"),
+        }.items()
+        for command in commands
+    ],
+)
+def test_command_is_refused_just_below_its_role(role, command):
+    assert list_mistakes(decide_comment(f"/ecos {command}", {API: lower(role)})) == [MistakeKind.NOT_PERMITTED]
+    assert MistakeKind.NOT_PERMITTED not in list_mistakes(decide_comment(f"/ecos {command}", {API: role}))
+
+
+@pytest.mark.parametrize(
+    ("role", "command"),
+    [
+        *((Permission.TRIAGE, name) for name in ("claim", "release", "done", "stop", "repair", "track", "split")),
+        (Permission.WRITE, "drop"),
+    ],
+)
+def test_command_on_an_item_of_another_repository_needs_its_role_there(role, command):
+    def list_mistakes_with(role_there):
+        return list_mistakes(decide_comment(f"/ecos {command} acme/docs#1", {API: Permission.ADMIN, DOCS: role_there}))
+
+    assert list_mistakes_with(lower(role)) == [MistakeKind.NOT_PERMITTED_THERE]
+    assert MistakeKind.NOT_PERMITTED_THERE not in list_mistakes_with(role)
+
+
+@pytest.mark.parametrize("reference", ["acme/web#1", "acme/docs#1", "acme/api#77"])
+def test_item_that_is_hidden_from_the_thread_or_out_of_reach_is_answered_like_a_missing_one(reference):
+    state = harness.put_out_of_reach(build_state(), DOCS)
+    decision = decide_comment(f"/ecos stop {reference}", dict.fromkeys(state.repositories, Permission.ADMIN), state)
+    assert list_mistakes(decision) == [MistakeKind.NO_SUCH_ITEM]
+
+
+@pytest.mark.parametrize(
+    ("text", "fields", "is_carried_out"),
+    [
+        ("/ecos stop", {}, True),
+        ("/ecos stop", {"by": BOT}, False),
+        ("/ecos stop", {"by": BOT, "state": build_state(agents=(AGENT,))}, True),
+        ("/ecos stop", {"by": Actor(APP.user, "ecos")}, False),
+        ("/ecos stop", {"imported": True}, False),
+        ("/ecos stop\nEdited.", {"edited": True, "replaced": "earlier"}, False),
+        ("/ecos stop", {"edited": True}, False),
+        (disarm_text("Done.\n/ecos stop\n  /ECOS stop"), {}, False),
+        (quote_disarmed("</blockquote>\r/ecos stop"), {}, False),
+    ],
+)
+def test_only_new_words_of_a_person_or_a_registered_agent_are_a_command(text, fields, is_carried_out):
+    decision = decide_comment(text, {API: Permission.ADMIN}, **fields)
+    assert (ISSUE in AGENT_RUNS.of(apply_facts(build_state(), decision.facts))) is is_carried_out
+
+
+@pytest.mark.parametrize(("role", "is_answered"), [(Permission.READ, False), (Permission.TRIAGE, True)])
+def test_outsider_cannot_make_the_users_own_account_write(role, is_answered):
+    decision = decide_comment("/ecos status", {API: role}, app=replace(APP, user=STAND_IN_USER_ID))
+    assert bool(decision.actions) is is_answered
+
+
+@pytest.mark.parametrize(
+    ("by", "edits", "is_approved"), [(ANNA, (), True), (BOT, (), False), (ANNA, (DescriptionEdit(NOW),), False)]
+)
+def test_only_a_person_approves_a_text_and_none_that_was_just_edited(by, edits, is_approved):
+    state = build_state((EDITS, ISSUE, edits), agents=(AGENT,))
+    decision = decide_comment("/ecos approve-text", {API: Permission.ADMIN}, state, by)
+    assert (ISSUE in APPROVALS.of(apply_facts(state, decision.facts))) is is_approved
+
+
+@pytest.mark.parametrize(
+    ("by", "role", "is_released"),
+    [(BOB, Permission.TRIAGE, True), (ANNA, Permission.WRITE, False), (ANNA, Permission.MAINTAIN, True)],
+)
+def test_agents_claim_is_released_only_by_its_user_or_a_maintainer(by, role, is_released):
+    state = build_state((CLAIMS, ISSUE, Claim(ClaimHolder("coder", BOB.login), 10, HOUR, NOW)))
+    decision = decide_comment("/ecos release", {API: role}, state, by)
+    assert (ISSUE not in CLAIMS.of(apply_facts(state, decision.facts))) is is_released
+
+
+@pytest.mark.parametrize(
+    ("by", "role", "is_carried_out"),
+    [(ANNA, Permission.READ, False), (ANNA, Permission.TRIAGE, True), (DASHBOARD_OPERATOR, Permission.NONE, True)],
+)
+def test_button_of_the_dashboard_needs_the_role_of_its_command_or_the_operators_key(by, role, is_carried_out):
+    situation = harness.build_situation(build_state(), {(ANNA, API): role})
+    decision = handle_commands(DashboardCommandSubmitted(ISSUE, by, ("stop",)), situation)
+    assert (ISSUE in AGENT_RUNS.of(apply_facts(situation.known, decision.facts))) is is_carried_out
