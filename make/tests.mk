@@ -1,31 +1,39 @@
-# The tests and measurements that make test leaves out. CONTRIBUTING.md says when to run which.
+# The tests and measurements that make test and make test-slow leave out. CONTRIBUTING.md says when to run which.
 
 .PHONY: test-long test-windows test-faults test-sessions test-browser test-redis test-agents test-install check-tag
 .PHONY: links matching related references fuzz reach
 
-# The folders of tests/ in each part. `rest` has all that no other part has.
-LONG_PARTS := simulation replica properties processes groups merges windows rest
+# The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
+# .github/workflows/long.yml.
+LONG_PARTS := simulation-1 replica-1 replica-2 properties-1 properties-2 processes-1 processes-2 groups-1 groups-2
+LONG_PARTS += merges-1 merges-2 merges-3 windows-1 rest-1 rest-2 rest-3 rest-4 rest-5 rest-6 rest-7 rest-8
+AREA = $(firstword $(subst -, ,$(1)))
+SLICE = $(lastword $(subst -, ,$(1)))/$(words $(filter $(call AREA,$(1))-%,$(LONG_PARTS)))
+
+# The folders of tests/ in each area. `rest` has all that no other area has.
 FOLDERS.simulation := lab/simulation consensus
 FOLDERS.replica := replica orchestrator promises
 FOLDERS.properties := properties work record state text fuzz
 FOLDERS.processes := end_to_end cli
 FOLDERS.groups := faults cluster log api messaging features/sessions
 FOLDERS.merges := runner/mornings
-PATHS = $(addprefix tests/,$(FOLDERS.$(1)))
-REST = $(addprefix --ignore=,$(foreach part,$(LONG_PARTS),$(call PATHS,$(part))))
-PARTS ?= $(LONG_PARTS)
+PATHS = $(addprefix tests/,$(FOLDERS.$(call AREA,$(1))))
+REST = $(addprefix --ignore=,$(sort $(foreach part,$(LONG_PARTS),$(call PATHS,$(part)))))
 
-test-long: setup clients ## all tests, with the seeds, faults and crashes that make test leaves out; PARTS=replica for one part
-	$(if $(filter-out $(LONG_PARTS),$(PARTS)),$(error PARTS must be among: $(LONG_PARTS)))
+PARTS ?= $(LONG_PARTS)
+FIND_PARTS = $(or $(filter $(1) $(1)-%,$(LONG_PARTS)),$(error $(1) is no part or area. The parts are: $(LONG_PARTS)))
+CHOSEN_PARTS = $(foreach name,$(PARTS),$(call FIND_PARTS,$(name)))
+
+test-long: setup clients ## all tests, with more seeds, faults and crashes; PARTS=replica for one area, PARTS=replica-2 for one part
 	@$(TRY_SERVERS)
-	@$(if $(filter rest,$(PARTS)),$(MAKE) --silent llama || true)
-	@$(MAKE) --no-print-directory --keep-going --jobs 1 $(addprefix long-,$(PARTS))
+	@$(if $(filter rest-%,$(CHOSEN_PARTS)),$(MAKE) --silent llama || true)
+	@$(MAKE) --no-print-directory --keep-going --jobs 1 $(addprefix long-,$(CHOSEN_PARTS))
 
 long-%:
 	@echo '· $*'
-	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) $(or $(call PATHS,$*),$(REST))
+	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) --slice $(call SLICE,$*) $(or $(call PATHS,$*),$(REST))
 
-long-windows: test-windows ;
+long-windows-1: test-windows ;
 
 # The tests run under Wine too, as the workflow runs them on Windows. Wine needs pipes for input and output.
 WINE = true | env -u PYTHONPATH $(WINDOWS)/wine $(WINDOWS)/venv/Scripts/python.exe

@@ -38,7 +38,7 @@ from tests.lab.sandbox.client import private_key
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
-from tests.tiers import Tier, find_tier_of_file, find_tier_of_test
+from tests.tiers import Tier, find_tier_of_file, find_tier_of_test, parse_slice
 from tests.time_zone import set_time_zone
 
 set_time_zone("UTC0")
@@ -76,6 +76,7 @@ register_features()
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=[tier.value for tier in Tier], help="run only the quick or only the slow tests")
+    parser.addoption("--slice", type=parse_slice, metavar="K/N", help="run only every Nth test, from the Kth on")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -151,13 +152,15 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the tests of another tier, and outside the long run also long tests and redundant combinations."""
+    """Deselect the tests of other tiers and slices, and outside the long run long tests and redundant combinations."""
     left_out: set[pytest.Item] = set()
     if not LONG:
         left_out.update(list_redundant_cases(items))
         left_out.update(item for item in items if item.get_closest_marker("long"))
     if config.option.tier:
         left_out.update(item for item in items if find_tier_of_test(item) != config.option.tier)
+    if config.option.slice:
+        left_out.update(set(items) - set(items[config.option.slice]))
     config.hook.pytest_deselected(items=[item for item in items if item in left_out])
     items[:] = [item for item in items if item not in left_out]
 

@@ -11,6 +11,7 @@ import os
 import re
 import tomllib
 from functools import cache
+from itertools import groupby
 from pathlib import Path
 from typing import Any
 
@@ -180,6 +181,7 @@ def _names(node: ast.AST) -> list[str]:
             return []
 
 
+@pytest.mark.slow
 def test_text_io_always_specifies_an_encoding() -> None:
     """On Windows that is not UTF-8."""
     position = {"read_text": 0, "write_text": 1}
@@ -299,7 +301,11 @@ def test_scheduled_workflow_runs_every_part_of_the_long_tests() -> None:
     assert {"schedule", "workflow_dispatch"} <= workflow[True].keys(), "YAML reads `on` as true"
     assert "make test-long PARTS=${{ matrix.part }} JOBS=4" in [step.get("run") for step in steps]
     parts = workflow["jobs"]["test-long"]["strategy"]["matrix"]["part"]
-    assert f"\nLONG_PARTS := {' '.join(parts)}\n" in (ROOT / "make/tests.mk").read_text("utf-8")
+    lines = re.findall(r"^LONG_PARTS [:+]= (.*)", (ROOT / "make/tests.mk").read_text("utf-8"), re.MULTILINE)
+    assert " ".join(lines).split() == parts
+    for area, names in groupby(parts, lambda part: part.partition("-")[0]):
+        found = list(names)
+        assert found == [f"{area}-{number + 1}" for number in range(len(found))], "a gap would leave tests out"
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
 

@@ -1,9 +1,10 @@
-"""Divides the tests that are not long between ``make test`` and ``make test-slow``.
+"""Divides the tests that are not long between ``make test`` and ``make test-slow``, and a long run into slices.
 
 A test is slow if it or its file is marked ``slow``, unless it is marked ``guard``. All others are quick.
 """
 
 import re
+from argparse import ArgumentTypeError
 from enum import StrEnum
 from functools import cache
 from pathlib import Path
@@ -38,3 +39,14 @@ def find_tier_of_test(test: pytest.Item) -> Tier:
         return tier
     is_slow = test.get_closest_marker("slow") and not test.get_closest_marker("guard")
     return Tier.SLOW if is_slow else Tier.QUICK
+
+
+def parse_slice(text: str) -> slice:
+    """Return the slice that ``K/N`` means: every Nth test, from the Kth on.
+
+    Neighbours cost about the same, so the N slices take about equally long, whichever tests are added.
+    """
+    match = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not match or not 1 <= int(match[1]) <= int(match[2]):
+        raise ArgumentTypeError("write K/N, with K from 1 to N, such as 2/3")
+    return slice(int(match[1]) - 1, None, int(match[2]))

@@ -1,4 +1,4 @@
-# All tests, with every seed, fault and crash that `make test` leaves out.
+# All tests, with every seed, fault and crash that the workflow `ci` leaves out.
 name: long
 
 on:
@@ -15,11 +15,15 @@ concurrency:
 jobs:
   test-long:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        part: [simulation, replica, properties, processes, groups, merges, windows, rest]
+        part:
+          [
+            simulation-1, replica-1, replica-2, properties-1, properties-2, processes-1, processes-2, groups-1, groups-2,
+            merges-1, merges-2, merges-3, windows-1, rest-1, rest-2, rest-3, rest-4, rest-5, rest-6, rest-7, rest-8,
+          ]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -34,16 +38,16 @@ jobs:
       - run: |
           sudo apt-get install --yes --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
           echo "$CONDA/condabin" >> "$GITHUB_PATH"
-        if: matrix.part == 'windows'
+        if: matrix.part == 'windows-1'
       - run: |
           sudo apt-get install --yes --no-install-recommends bubblewrap
           sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
           echo "$CONDA/condabin" >> "$GITHUB_PATH"
-        if: matrix.part == 'rest'
+        if: startsWith(matrix.part, 'rest-')
       - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance
           REDIS_SERVER: redis-server
           ETCD: etcd
       - run: make test-redis CONDA="$CONDA/bin/conda"
-        if: matrix.part == 'groups'
+        if: matrix.part == 'groups-1'
