@@ -22,6 +22,8 @@ from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
 from tests.crews.word_model import parse_data_block
 
+pytestmark = pytest.mark.slow
+
 each = pytest.mark.parametrize("text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS])
 GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
 PAIRS = (PlanWorkPair(FactId("T4"), FactId("W7")),)

@@ -28,6 +28,8 @@ from tests.conftest import LONG
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 from tests.promises.every_action_under_every_fault_harness import CASES, LABEL, TROUBLES
 
+pytestmark = pytest.mark.slow
+
 CLOSING = (
     "a dropped issue",
     "a finished issue",

@@ -11,6 +11,8 @@ from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.lab.harness import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def played(small: PlayedStory, tmp_path: Path) -> PlayedStory:
@@ -22,7 +24,6 @@ def first_reply(lines: list[JournalLine]) -> JournalLine:
     return next(line for line in written if "ecos:reply" in line["effect"]["content"])
 
 
-@pytest.mark.slow
 def test_audit_passes_untampered_story(played: PlayedStory) -> None:
     found = played.audit()
 
@@ -175,7 +176,6 @@ def test_audit_detects_undelivered_webhook_missing_from_ledger(played: PlayedSto
     assert "(issues opened), never delivered, is not in the ledger" in format_audit_failures(played)
 
 
-@pytest.mark.slow
 def test_audit_ignores_ping_event_missing_from_ledger(played: PlayedStory) -> None:
     before = played.audit().deliveries
     guid = "00000000-0000-4000-8000-000000000000"
@@ -228,7 +228,6 @@ def test_audit_detects_received_event_without_decision(played: PlayedStory) -> N
     assert "was received and never decided" in format_audit_failures(played)
 
 
-@pytest.mark.slow
 def test_audit_counts_parked_event_and_reports_its_reason(played: PlayedStory) -> None:
     parked = b'{"cause":"29:x","reason":"a rule raised"}'
     head = "SELECT max(idx) + 1, 1, 'parked', '29:x', 0, 9e12, 1, x'00', x'', ? FROM entries"

@@ -38,7 +38,6 @@ def is_held(harness: PollingHarness) -> bool:
     return bool(missing_on(harness.world.store, branch))
 
 
-@pytest.mark.slow
 def test_commit_status_blocks_merging_until_the_dependency_is_closed() -> None:
     harness = build_waiting_pull("gate")
     assert is_held(harness)

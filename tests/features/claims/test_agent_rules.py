@@ -259,6 +259,7 @@ def test_bot_that_readds_a_removed_label_does_not_restore_the_approval() -> None
     assert read_text_as_agent(harness, item) is None
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("change", ["edit", "transfer"])
 def test_issue_filed_with_a_user_token_keeps_its_agent_origin_after_edit_or_transfer(change: str) -> None:
     harness = harness_with({"approve_filed": True}, polls=True)

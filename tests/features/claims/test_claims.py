@@ -60,6 +60,7 @@ def test_concurrent_next_calls_get_different_issues(harness: AgentHarness) -> No
     assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
 
 
+@pytest.mark.guard
 def test_claim_of_an_inactive_agent_expires_and_its_later_calls_are_refused(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE))["token"]
     harness.call("ada", Note(CHORE, "half done", token))
@@ -229,6 +230,7 @@ def test_only_a_maintainer_can_release_someone_elses_claim(harness: AgentHarness
     assert harness.describe_holder(CHORE) == "free"
 
 
+@pytest.mark.guard
 def test_registered_bot_can_give_commands_only_in_its_own_repositories(harness: AgentHarness) -> None:
     for where in (CHORE, "FLUENCE#20"):
         harness.comment_and_settle("renobot", where, "/ecos claim")
@@ -341,6 +343,7 @@ def test_claim_holder_stays_assigned_when_a_second_assignee_is_added(harness: Ag
     assert harness.list_assignees(CHORE) == ["tom", "anna"]
 
 
+@pytest.mark.guard
 def test_done_refuses_a_private_pull_request_but_accepts_a_named_public_one(harness: AgentHarness) -> None:
     token = harness.call("toms", Claim(CHORE))["token"]
     harness.act(acts.OpenPull("anna", parse_issue_name("Vault#7").repo, "Hidden", "Closes WAZAA#31"))

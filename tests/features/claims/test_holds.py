@@ -75,6 +75,7 @@ def test_one_of_two_concurrent_block_calls_that_form_a_cycle_is_refused() -> Non
     assert [harness.describe_holder(CHORE), harness.describe_holder(OTHER)].count("free") == 1
 
 
+@pytest.mark.guard
 def test_agent_tools_do_not_leak_private_references_into_a_public_repository() -> None:
     harness = build_strict_harness()
     token = claim(harness, who="eve")
@@ -115,6 +116,7 @@ def test_discovered_sub_issue_and_blocker_are_linked_on_github_and_join_the_plan
     assert harness.list_ready_issues(plan="WAZAA#29") == [blocker]
 
 
+@pytest.mark.guard
 def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> None:
     harness = build_harness_with_question("@anna @stranger @nobody-at-all: UUID or token?\n/ecos release")
     (posted,) = harness.list_reply_texts(CHORE)

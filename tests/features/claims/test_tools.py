@@ -164,6 +164,7 @@ def test_notes_are_erased_with_their_issue() -> None:
     assert harness.history.get_text(text) is None
 
 
+@pytest.mark.guard
 def test_discovered_issue_is_attributed_linked_ready_and_counted_against_the_budget() -> None:
     harness = AgentHarness()
     harness.call("ada", Claim(CHORE))

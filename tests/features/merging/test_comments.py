@@ -82,7 +82,6 @@ def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, afte
     assert desk.list_merged()[:2] == [FIRST, SECOND]
 
 
-@pytest.mark.slow
 def test_pull_request_added_to_the_plan_after_the_merge_comment_is_not_merged():
     desk = MergeHarness(polls=True)
     desk.comment("anna", desk.plan, "/ecos merge")

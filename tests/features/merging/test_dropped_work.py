@@ -86,7 +86,6 @@ def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
             desk.ask(DropIssue(item, confirm=True))
 
 
-@pytest.mark.slow
 def test_pull_request_is_left_out_while_github_fails_to_close_its_dropped_issue():
     desk = MergeHarness()
     desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/", times=1_000),))

@@ -170,6 +170,7 @@ def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
     assert harness.job().turn
 
 
+@pytest.mark.guard
 def test_issue_delayed_by_a_pending_merge_starts_after_the_merge():
     harness = JointHarness(polls=True)
     harness.add(API)

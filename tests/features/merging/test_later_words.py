@@ -156,7 +156,6 @@ def test_last_verdict_of_a_person_with_rights_counts_before_ecos_hears_of_it(by,
     assert desk.list_stages(FIRST) == [stage]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("place", ["plan", "issue", "pull", "line", "review"])
 def test_merge_waits_for_a_command_that_ecos_has_not_heard_of(place):
     desk = make_desk()

@@ -23,7 +23,6 @@ from tests.replica.harness import parse_issue_name
 ALL = list(PULLS)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("polls", [False, True])
 def test_draft_pull_requests_are_marked_ready_and_merged_in_order(polls):
     desk = MergeHarness(polls=polls, draft=True)
@@ -122,7 +121,6 @@ def test_pull_request_without_checks_merges_only_in_a_repository_without_ci():
     assert "has not come: `build`" in desk.read_thread()
 
 
-@pytest.mark.slow
 def test_merge_with_an_admin_token_does_not_bypass_branch_protection():
     desk = MergeHarness(polls=True, store=build_store(admins_pass=True, is_strict=True))
     repo = parse_issue_name(FIRST).repo
@@ -202,7 +200,6 @@ def test_turning_merging_off_stops_a_pending_merge():
     assert desk.list_stages() == ["turned-off"] * 3
 
 
-@pytest.mark.slow
 def test_newly_added_dependency_stops_a_pending_merge():
     desk = start_waiting(polls=True)
     desk.edit_body("anna", FIRST, f"{desk.get_body(FIRST)}\n\nDepends on gerivdb/WAZAA#31")

@@ -181,6 +181,7 @@ class Story:
         assert desk.list_merged() == list(PULLS)
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     "seed",
     mark_long_except(range(ALL), QUICK_SEED),

@@ -24,12 +24,14 @@ def merge_against(call, refusal, times):
     return desk, row
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(("call", "refusal"), PASSING_REFUSALS)
 def test_passing_refusal_is_tried_again(call, refusal):
     desk, _ = merge_against(call, refusal, times=2)
     assert desk.list_merged() == [FIRST]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     ("call", "refusal"),
     [PASSING_REFUSALS[0], *(pytest.param(*case, marks=pytest.mark.long) for case in PASSING_REFUSALS[1:])],

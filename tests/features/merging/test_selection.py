@@ -36,6 +36,7 @@ def add_pull_of_outsider(desk):
     desk.act(acts.OpenPull("tom", issue.repo, "Mine", closes, 950, {"b": "1"}, fork=True))
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     ("change", "count"),
     [

@@ -62,7 +62,6 @@ def start_with_lost_merge():
     return desk
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("start", [start_waiting, start_with_lost_merge])
 def test_pending_merge_in_a_copied_ledger_stops_and_must_be_requested_again(start):
     desk = start()

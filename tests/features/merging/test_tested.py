@@ -481,7 +481,6 @@ def pass_all_tests(desk):
     return rounds
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_dependent", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_pull_requests_of_one_base_are_tested_and_updated_in_turn(has_dependent):
     desk = request_pulls_of_one_base(has_dependent=has_dependent)
@@ -508,7 +507,6 @@ def test_running_check_holds_up_the_next_of_its_base_for_a_while_and_a_missing_o
     assert desk.find_job("DevTools#912")
 
 
-@pytest.mark.slow
 def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_it():
     desk = request_pulls_of_one_base(
         has_dependent=True, prepare=lambda desk: desk.end_checks("DevTools#914", conclusion="failure")

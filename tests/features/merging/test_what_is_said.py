@@ -120,7 +120,6 @@ def test_merge_cancellation_gets_one_reply_listing_the_already_merged_pull_reque
     assert "Merged:" in desk.read_last_comment()
 
 
-@pytest.mark.slow
 def test_merge_refusal_names_the_unmerged_dependency_or_the_changed_pull_request():
     desk = MergeHarness()
     (row,) = desk.ask(ListMerge(SECOND)).left_out

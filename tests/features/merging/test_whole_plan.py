@@ -34,7 +34,6 @@ def test_conflict_of_indirect_dependent_holds_library_but_not_unrelated_or_named
     assert desk.list_merged() == [unrelated, FIRST]
 
 
-@pytest.mark.slow
 def test_library_waits_for_the_checks_of_a_draft_that_depends_on_it():
     desk = MergeHarness(draft=True)
     desk.start_checks(THIRD)

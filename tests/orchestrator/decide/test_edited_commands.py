@@ -60,6 +60,7 @@ def test_maintainer_fixing_a_typo_does_not_authorize_existing_command_in_comment
     assert harness.list_own_reactions(comment) == []
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     "before",
     [f"```\n{USES}\n```", f"<!--\n{USES}\n-->", f"<details>\n{USES}\n</details>", f"- {USES}x\n\n{USES}\u200b"],

@@ -49,6 +49,7 @@ def test_user_granted_triage_can_confirm_link_immediately() -> None:
     assert harness.list_links() == {LINK}
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("role", [Permission.READ, Permission.NONE])
 def test_demoted_user_is_refused_immediately_but_earlier_links_remain(role: Permission) -> None:
     harness = settled()

@@ -189,7 +189,6 @@ async def test_agent_does_not_start_if_the_test_program_is_missing(tmp_path: Pat
     assert not (job.workspace / "ran").exists()
 
 
-@pytest.mark.slow
 async def test_set_up_commands_run_in_order_and_stop_at_the_first_failure(tmp_path: Path) -> None:
     steps = [["touch", "first"], sh("echo not logged in $ECOS_TOKEN >&2; exit 2"), ["touch", "last"]]
     job = build_agent_job(tmp_path, command=["true"], setup=steps, test=["./gone.sh"])
@@ -312,7 +311,6 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         await run_agent(build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress())
 
 
-@pytest.mark.slow
 async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_path):
     outside = tmp_path / "outside"
     outside.write_text("mine", "utf-8")

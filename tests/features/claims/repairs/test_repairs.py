@@ -82,6 +82,7 @@ def test_done_resolves_only_the_ci_failures_known_when_the_repair_began(shift: R
     assert "still needs work after 2 repairs" in render_brief_lines(shift)[0]
 
 
+@pytest.mark.guard
 def test_automatic_repairs_stop_after_three_until_a_person_requests_another(shift: RepairHarness) -> None:
     given = []
     for _ in range(MAX_FAILED_REPAIRS + 1):
@@ -157,6 +158,7 @@ def test_only_people_with_rights_can_request_a_repair(shift: RepairHarness) -> N
     assert ([needed["reason"]], "`next`" in needed["message"]) == (ASKED, True)
 
 
+@pytest.mark.guard
 def test_review_by_a_reader_or_an_unregistered_bot_requests_no_repair() -> None:
     agents = tuple(agent for agent in AGENTS if agent.bot != "renobot")
     shift = RepairHarness(policy=replace(build_test_policy(), agents=agents))
@@ -277,6 +279,7 @@ def test_pull_request_that_closes_two_issues_is_repaired_by_only_one_agent(shift
     assert [shift.repairs(agent) for agent in ("bob", "ada", "bob")] == [[], FAILED, []]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(
     ("agent", "opening"),
     [
@@ -295,6 +298,7 @@ def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(a
     assert shift.list_reply_texts(PULL)[-1].startswith("No agent can repair")
 
 
+@pytest.mark.guard
 def test_agent_gets_no_repair_of_a_pull_request_older_than_its_claim() -> None:
     shift = RepairHarness()
     shift.do(OPEN_PULL_ACT)
@@ -303,6 +307,7 @@ def test_agent_gets_no_repair_of_a_pull_request_older_than_its_claim() -> None:
     assert (shift.describe_holder(ISSUE), shift.repairs()) == ("in-review ada", [])
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("closes", ["", "closes #31, "])
 def test_agent_gets_no_repair_of_a_colleagues_pull_request_for_another_issue(closes: str) -> None:
     shift = RepairHarness()
@@ -368,6 +373,7 @@ def build_harness_with_rules(**rules: Any) -> RepairHarness:
     return RepairHarness(policy=replace(build_test_policy(agent_rules=rules), agents=AGENTS))
 
 
+@pytest.mark.guard
 def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
     shift = build_harness_with_rules(obey_roster=True)
     shift.deliver()
