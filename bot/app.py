@@ -17,6 +17,7 @@ from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
 
+from bot.api.at_leader import LeaderHandlers
 from bot.api.calls import Calls, OperationRunner
 from bot.api.freshness_relay import FreshnessRelay
 from bot.api.handlers import MessagingHandlers, OperatorHandlers
@@ -41,6 +42,7 @@ from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
 from bot.features.preflight.tools.service import PreflightService
+from bot.features.runs.released.handlers import ReleasedJobHandlers
 from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.tools.service import SessionTools
@@ -322,7 +324,8 @@ class Bot:
         self.claims = ClaimTools(
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
-        self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
+        leader = LeaderHandlers(messaging.group, access, self._ports)
+        self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group, leader)
         self.preflight = PreflightService(self.runs)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
@@ -330,6 +333,7 @@ class Bot:
             calls,
             self.claims,
             self.runs,
+            ReleasedJobHandlers(self.runs, leader),
             self.preflight,
             self.staffing,
             AgentRegistry(calls, access, messaging.tokens),

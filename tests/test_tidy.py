@@ -21,6 +21,7 @@ import yaml
 
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.github import app_permissions
+from bot.runner.jobs.offers import ALL_KINDS
 from bot.system.garbage_collector import pause_garbage_collector
 from tests.tidy_harness import ROOT, get_project_relative_path, iter_project_text_files
 
@@ -41,6 +42,11 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         },
         "the list of features is too slow to import for the commands of agents",
     ),
+    "bot.runner.jobs.loop": (
+        {f"bot.runner.jobs.kinds.{kind}" for kind in ALL_KINDS},
+        "`ecos up` starts without the code of jobs",
+    ),
+    "bot.runner.jobs.offers": (set(), "it only lists the names of those modules"),
 }
 
 OF_ONE_SYSTEM = re.compile(

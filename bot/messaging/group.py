@@ -116,7 +116,7 @@ class ReplicaGroup:
     ) -> Callable[[Params], Coroutine[Any, Any, Result]]:
         """Return a function that makes the leader call ``function``, whichever member calls it.
 
-        The returned function raises Outage if the leader changes. Register it before ``join``.
+        The returned function raises Outage if the leader changes.
         """
 
         async def handle_request(_: MemberIdentity, body: bytes) -> bytes:
@@ -139,6 +139,8 @@ class ReplicaGroup:
             return await _run_unless_leader_changes(view, ask_leader(view, params))
 
         self._request_handlers[topic] = handle_request
+        if self.view is not None:
+            self.view.peers.register_request_handler(topic, handle_request)
         return call_at_leader
 
     def register_broadcast(

@@ -35,6 +35,8 @@ class ApiTokenGrant:
     """For an agent that a runner started, the issue that it is limited to. The log stores that token with its
     attempt.
     """
+    takes_all_jobs: bool = False
+    """Whether an agent's runner may also plan, make preflights, and do the jobs for the work of others."""
 
 
 @kind("token-changed")

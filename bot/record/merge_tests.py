@@ -1,5 +1,6 @@
 """Defines a runner's offer to test merges, as it is sent and as it is stored."""
 
+from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
 from bot.frozen import dataclass
@@ -13,6 +14,13 @@ class RepositoryPattern:
     has_tests: bool
     commands_digest: str = ""
     """The digest of their set-up and test commands. An older runner sends none."""
+
+
+def find_pattern(patterns: Iterable[RepositoryPattern], repository: str) -> RepositoryPattern:
+    """Return the first of ``patterns`` that matches ``repository``."""
+    name = repository.casefold()
+    matching = (row for row in patterns if fnmatchcase(name, row.pattern))
+    return next(matching, RepositoryPattern("*", has_tests=False))
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +39,4 @@ class MergeTestOffer:
         return self.find_pattern(repository).has_tests
 
     def find_pattern(self, repository: str) -> RepositoryPattern:
-        name = repository.casefold()
-        matching = (row for row in self.patterns if fnmatchcase(name, row.pattern))
-        return next(matching, RepositoryPattern("*", has_tests=False))
+        return find_pattern(self.patterns, repository)

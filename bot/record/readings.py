@@ -6,6 +6,7 @@ In a reading, a profile's agent reads scratch checkouts, publishes nothing, and 
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault
 
+PLANNING_KIND = "planning"
 ANSWER_FILE = "ecos-answer.json"
 INPUT_FOLDER = "ecos-input"
 """The folder beside the checkouts that has the other files for the agent."""
@@ -53,6 +54,14 @@ class ReadingOrder:
     number: int
     prompt: str = ""
     texts: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class PlanningOrder:
+    """One order of a planning job. It is complete, since another runner may take over at any step."""
+
+    reading: ReadingJob
+    step: ReadingOrder
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,6 +14,9 @@ from bot.vocabulary import Duration
 INITIAL_BACKOFF_SECONDS = 0.1
 MAX_BACKOFF_SECONDS = 5.0
 """The longest pause between two tries of a call."""
+REPORT_INTERVAL_SECONDS = 2
+"""How often a job or a review tells the bot what it has used."""
+LAST_REPORT_TIMEOUT_SECONDS = 5
 
 
 class BotConnection:
@@ -32,8 +35,9 @@ class BotConnection:
         self._is_down = False
 
     async def aclose(self) -> None:
-        for client in self._clients.values():
-            await client.aclose()
+        """Close the open connections. A later call opens new ones, also in another event loop."""
+        while self._clients:
+            await self._clients.popitem()[1].aclose()
 
     async def call(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
         """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``RpcCaller.call`` does."""

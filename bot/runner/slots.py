@@ -6,16 +6,15 @@ The bot says how many slots there are.
 import asyncio
 import dataclasses
 import time
-from contextlib import suppress
+from collections.abc import Sequence
+from contextlib import nullcontext, suppress
 
 from msgspec.structs import replace
 
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.errors import Outage
 from bot.features.runs import arguments as runs
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.merge_test_arguments import OfferMergeTests
-from bot.features.runs.operations import CHORES, LIST, NEXT, OFFER_MERGE_TESTS
-from bot.features.runs.plan_review.arguments import PlanReviewOffer
+from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob, WaitingJob
+from bot.features.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -24,9 +23,8 @@ from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.disk.cleaning import FolderCleaner
 from bot.runner.disk.guard import DiskGuard
-from bot.runner.jobs.chores import ChoreWatcher
-from bot.runner.jobs.kinds.plan_review import try_plan_review
-from bot.runner.jobs.kinds.planning import try_reading
+from bot.runner.jobs.loop import JobLoop
+from bot.runner.jobs.offers import offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
@@ -37,10 +35,6 @@ LONG_POLL_SECONDS = 10
 SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 CLEANUP_INTERVAL_SECONDS = 60
-CHORE_POLL_SECONDS = 2
-PLAN_REVIEW_POLL_SECONDS = 5
-MAX_WAIT_FOR_PLAN_REVIEW_SECONDS = 180
-"""How long ``once`` waits for the bot to read the last push of a complete joint run."""
 MAX_REMOVAL_DELAY_SECONDS = 2
 """How long the removal of a workspace leaves processor and disk to slots that are starting their agents."""
 _DISK_REASON = "disk"
@@ -76,9 +70,9 @@ class AgentRunner:
         self._stopping = asyncio.Event()
         self._error: BaseException | None = None
         self._base_watch = BaseBranchWatcher(parts, work_request.runner)
-        self._chore_watcher = ChoreWatcher()
-        self._is_trying_chores = False
-        self._is_reviewing_plan = False
+        job_request = TakeJob(runner=work_request.runner, plan=work_request.plan, stays=not once)
+        self._jobs = JobLoop(parts.bot, self, job_request, self._report_notice)
+        self._is_doing_jobs = False
         self._cleaner = FolderCleaner(parts)
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
@@ -92,8 +86,7 @@ class AgentRunner:
         return (
             any(self.attempts.values())
             or self._base_watch.is_busy
-            or self._is_trying_chores
-            or self._is_reviewing_plan
+            or self._is_doing_jobs
             or bool(self._slots_awaiting_answer)
         )
 
@@ -120,9 +113,8 @@ class AgentRunner:
         self._set_slot_count(self._wanted_slots)
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
-            side_tasks.append(asyncio.create_task(self._watch_chores()))
-            side_tasks.append(asyncio.create_task(self._do_readings()))
-            side_tasks.append(asyncio.create_task(self._keep_reviewing_plans()))
+            # Jobs run beside the slots, so that neither a merge nor a person waits for an agent to finish.
+            side_tasks.append(asyncio.create_task(self._jobs.run()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
         for task in (*side_tasks, removal_task):
             task.add_done_callback(self._stop_if_task_failed)
@@ -174,11 +166,7 @@ class AgentRunner:
                 wait_seconds = 0
             elif slot > max(answer.slots, 1):
                 break
-            elif (
-                await self._retest_failed_bases(answer)
-                or await self._try_last_chores(slot)
-                or await self._try_last_plan_review(answer)
-            ):
+            elif await self._retest_failed_bases(answer) or await self._do_last_jobs(answer):
                 wait_seconds = 0
             else:
                 self._handle_no_work(answer)
@@ -221,89 +209,24 @@ class AgentRunner:
             return False
         return await self._base_watch.retry_bases(answer.waiting)
 
-    async def _watch_chores(self) -> None:
-        """Try the chores of the profile beside the slots, so that a merge never waits for an agent to finish."""
-        offered = None
-        while True:
-            profile = self._parts.profile
-            offer = OfferMergeTests(
-                profile.name, self._work_request.runner, profile.list_test_patterns(), profile.has_wrapper
-            )
-            if offer != offered:
-                with suppress(Outage):  # The slots report it if the bot refuses the runner.
-                    await self._parts.bot.call_if_offered(OFFER_MERGE_TESTS, offer)
-                    offered = offer
-            await self._try_due_chores()
-            await asyncio.sleep(CHORE_POLL_SECONDS)
-
-    async def _do_readings(self) -> None:
-        """Do the readings of the profile beside the slots, since a person waits for each."""
-        while True:
-            with suppress(Outage):  # The slots report it.
-                chores = await self._parts.bot.call_if_offered(CHORES, ListChores(self._parts.profile.name))
-                readings = chores.readings if chores else ()
-                for reading in readings:
-                    try:
-                        await try_reading(self._parts, reading.name)
-                    except (OSError, Misconfigured, UserMistake) as error:
-                        self._report_notice(f"{reading.profile} cannot read: {error}")
-            await asyncio.sleep(CHORE_POLL_SECONDS)
-
-    async def _keep_reviewing_plans(self) -> None:
-        """Have complete joint runs reviewed beside the slots."""
-        while True:
-            await self._try_plan_review()
-            await asyncio.sleep(PLAN_REVIEW_POLL_SECONDS)
-
-    async def _try_last_plan_review(self, answer: runs.NextResult) -> bool:
-        """With ``once``, have a complete joint run reviewed before the runner ends. Return whether one was."""
-        if not self._once or self._is_busy or answer.more:
+    async def _do_last_jobs(self, answer: runs.NextResult) -> bool:
+        """With ``once``, use a slot that has no issue for the jobs. Return whether there was one."""
+        if not self._once or self._is_doing_jobs:
             return False
-        deadline = time.monotonic() + MAX_WAIT_FOR_PLAN_REVIEW_SECONDS
-        self._is_reviewing_plan = True
+        is_about_to_end = not (self._is_busy or answer.more)
+        self._is_doing_jobs = True
         try:
-            while (offer := await self._try_plan_review()).job is None:
-                if not offer.is_coming or time.monotonic() > deadline:
-                    return False
-                await asyncio.sleep(0.5)
-            return True
+            return await self._jobs.run_until_idle(waits_for_coming=is_about_to_end)
         finally:
-            self._is_reviewing_plan = False
+            self._is_doing_jobs = False
 
-    async def _try_plan_review(self) -> PlanReviewOffer:
-        request = self._work_request
-        if not (request.issue or self._disk_guard.lacks_room):
-            with suppress(Outage, OSError):  # The slots report a bot or a folder that fails.
-                return await try_plan_review(self._parts, request.plan, waits_for_checks=not self._once)
-        return PlanReviewOffer()
+    async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
+        """Describe the profile for the loop of jobs."""
+        reviews_plans = not (self._work_request.issue or self._disk_guard.lacks_room)
+        return [offer_profile(self._parts.profile, reviews_plans=reviews_plans)]
 
-    async def _withdraw_offer(self) -> None:
-        """Tell the bot that new requests to merge cannot count on this runner. An older bot refuses the call."""
-        withdrawal = OfferMergeTests(self._parts.profile.name, self._work_request.runner)
-        with suppress(Outage, Misconfigured, UserMistake):
-            await self._parts.bot.call(OFFER_MERGE_TESTS, withdrawal)
-
-    async def _try_last_chores(self, slot: int) -> bool:
-        """With ``once``, use the first slot for the chores while it has no issue. Return whether it tried any."""
-        if not self._once or slot != 1:
-            return False
-        self._is_trying_chores = True
-        try:
-            return await self._try_due_chores()
-        finally:
-            self._is_trying_chores = False
-
-    async def _try_due_chores(self) -> bool:
-        """Try each chore that is due, and return whether there was one."""
-        parts = self._parts
-        try:
-            chores = await parts.bot.call_if_offered(CHORES, ListChores(parts.profile.name))
-        except Outage:  # The slots report it if the bot refuses the runner.
-            return False
-        due_chores = self._chore_watcher.select_due(chores.list_all() if chores else ())
-        for chore in due_chores:
-            await self._chore_watcher.try_chore(parts, chore)
-        return bool(due_chores)
+    def open_parts(self, profile: str) -> nullcontext[RunnerParts]:
+        return nullcontext(self._parts)
 
     def _handle_no_work(self, answer: runs.NextResult) -> None:
         """Report why the runner is idle if the reason is new. With ``once``, stop the runner if nothing is
@@ -367,7 +290,7 @@ class AgentRunner:
         await cancel_and_wait(*(self._tasks[slot] for slot in waiting))
         await asyncio.wait(self._tasks.values())
         if self._error is None:
-            await asyncio.gather(self._withdraw_offer(), *map(self._sign_off_slot, waiting or [1]))
+            await asyncio.gather(self._jobs.sign_off(), *map(self._sign_off_slot, waiting or [1]))
         if self._once and self._error is None:
             await post_overdue_reports(self._parts)
             await self._cleaner.remove_published_workspaces()

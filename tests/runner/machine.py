@@ -1,8 +1,9 @@
 """A test harness for the agent runner. Its attempts run in the test's process, which keeps them quick."""
 
 import asyncio
+import secrets
 from collections.abc import AsyncIterator
-from contextlib import aclosing, asynccontextmanager
+from contextlib import aclosing, asynccontextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
+from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob
 from bot.features.runs.operations import ENROLL, NEXT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
@@ -23,6 +25,8 @@ from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
+from bot.runner.jobs.loop import JobLoop
+from bot.runner.jobs.offers import ALL_KINDS, offer_profile
 from bot.runner.parts import RunnerParts
 from bot.runner.slots import AgentRunner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
@@ -30,6 +34,18 @@ from bot.vocabulary import Duration
 
 CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
 """The policy that lets the repositories ``shop/api`` and ``shop/web`` share their code."""
+
+
+@dataclass
+class _OneProfile:
+    parts: RunnerParts
+    offer: OfferedProfile
+
+    async def list_offers(self, waiting):
+        return [self.offer]
+
+    def open_parts(self, profile):
+        return nullcontext(self.parts)
 
 
 @dataclass
@@ -42,6 +58,8 @@ class RunnerMachine:
     """Once this event is set, the runner cannot reach the bot."""
     events: list = field(default_factory=list)
     """The events that the runner reported during the last ``run_once``."""
+    notices: list = field(default_factory=list)
+    """What has kept the jobs of ``do_jobs`` from their end."""
 
     async def claim_issue(self, agent: str, test: str = "true", slot=1) -> AttemptExecutor:
         """Claim the next ready issue, and return an attempt that has not started yet.
@@ -60,6 +78,14 @@ class RunnerMachine:
         for key in keys.keys() & {"setup", "test"}:
             keys[key] = tuple(ProjectCommand(row) if isinstance(row, tuple) else row for row in keys[key])
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
+
+    async def do_jobs(self, *kinds, only=()):
+        """Try each due job of ``kinds``, or of any kind, as a runner does that has not tried it before."""
+        profiles = _OneProfile(self.parts, offer_profile(self.parts.profile, kinds or ALL_KINDS))
+        request = TakeJob(runner=secrets.token_hex(4), only=tuple(only), stays=False)
+        loop = JobLoop(self.parts.bot, profiles, request, self.notices.append)
+        await loop.run_until_idle()
+        await loop.sign_off()
 
     async def run_once(self, agent, test="true", issue=None, **limits):
         """Work as ``ecos run --once`` does, with shell scripts as agent and test, and return how each attempt ended.

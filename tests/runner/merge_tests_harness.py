@@ -5,12 +5,10 @@ from contextlib import asynccontextmanager
 
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.merge_test_arguments import OfferMergeTests
-from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS
+from bot.features.runs.released.arguments import OfferMergeTests
+from bot.features.runs.released.operations import OFFER_MERGE_TESTS
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
-from bot.runner.jobs.chores import ChoreWatcher
 from bot.vocabulary import RepoName
 from tests.runner.pins.harness import PLAN, PinnedPlan, open_pinned_plan
 from tests.toolchains.kits.kit import Kit, write_files
@@ -57,17 +55,16 @@ class Morning(PinnedPlan):
         await self.lab.stage.rest()
         return f"{repo}#{opened.number}"
 
-    async def do_chores(self):
-        """Let some seconds pass, and try each chore once."""
+    async def do_jobs(self):
+        """Let some seconds pass, and try each job once."""
         self.lab.skip(8_000)
         await self.lab.stage.rest()
-        for chore in (await self.machine.parts.bot.call(CHORES, ListChores())).list_all():
-            await ChoreWatcher().try_chore(self.machine.parts, chore)
+        await self.machine.do_jobs()
 
     async def finish_merge(self, item=PLAN):
-        """Do chores until nothing waits, and return the stage of each pull request."""
+        """Do jobs until nothing waits, and return the stage of each pull request."""
         for _ in range(60):
-            await self.do_chores()
+            await self.do_jobs()
             listed = await self.machine.parts.bot.call(LIST_OPERATION, ListMerge(item, only_request=True))
             if not listed.is_running:
                 await self.lab.stage.rest()

@@ -9,7 +9,6 @@ from bot.cli.plans.drafting import send_to_running_bot
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.jobs.kinds.planning import try_reading
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.machine import RunnerMachine, open_machine
@@ -46,7 +45,7 @@ class Planner:
 
     def __post_init__(self):
         self.lab = self.machine.lab
-        self.board = self.lab.stage.run.bot.calls.ports.reading_board
+        self.board = self.lab.stage.run.bot.calls.ports.job_board
         self.records = self.lab.folder / "records"
         self.records.mkdir()
 
@@ -77,11 +76,10 @@ class Planner:
         await self.lab.stage.rest()
         words = ("split", plan, "--agent", PROFILE)
         await asyncio.to_thread(send_to_running_bot, self.lab.environment(), words)
-        await self.lab.until(lambda: self.board.readings or not self.is_drafting)
+        await self.lab.until(lambda: self.board.posted or not self.is_drafting)
 
     async def serve(self):
-        for reading in self.board.list_takeable():
-            await try_reading(self.machine.parts, reading.job.name)
+        await self.machine.do_jobs("planning", only=[posted.job.subject for posted in self.board.posted])
 
     async def read_reply(self):
         await self.lab.until(lambda: not self.is_drafting)

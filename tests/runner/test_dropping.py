@@ -10,13 +10,11 @@ from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.drop_arguments import DropIssue, FollowDrop
-from bot.features.runs.operations import CHORES, DROP, FOLLOW_DROP
+from bot.features.runs.operations import DROP, FOLLOW_DROP
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.jobs.chores import ChoreWatcher
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
@@ -51,8 +49,7 @@ async def machine(tmp_path):
 async def do_reverts(machine, issue):
     """Try the waiting reverts once, and return the stage of the drop of ``issue``."""
     await machine.lab.stage.rest()
-    for job in (await machine.parts.bot.call(CHORES, ListChores())).reverts:
-        await ChoreWatcher().try_chore(machine.parts, job)
+    await machine.do_jobs("revert")
     await machine.lab.stage.rest()
     return (await machine.parts.bot.call(FOLLOW_DROP, FollowDrop(issue))).stage
 
@@ -166,10 +163,9 @@ async def test_work_without_its_trailer_is_not_called_out_while_the_branch_is_un
     branch = get_branch(lab, table)
     await machine.parts.bot.call(DROP, DropIssue(table, confirm=True))
     await lab.stage.rest()
-    [job] = (await machine.parts.bot.call(CHORES, ListChores())).reverts
     await push_by_hand(lab, branch, {"issue-1.txt": f"{table}\n"}, onto="main")
 
-    await ChoreWatcher().try_chore(machine.parts, job)
+    await machine.do_jobs("revert")
 
     assert (await machine.parts.bot.call(FOLLOW_DROP, FollowDrop(table))).stage == "fault"
     await push_by_hand(lab, branch, {"issue-1.txt": None}, "Take it out\n\nEcos-Dropped: 1")

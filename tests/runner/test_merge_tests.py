@@ -6,20 +6,23 @@ import dataclasses
 import pytest
 from msgspec.structs import replace
 
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.plans.merge import _report_merge_result
-from bot.cli.up.chores import ChoreWorker
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
 from bot.features.runs import arguments as runs
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.merge_test_arguments import OfferMergeTests, PullHead, ReportedFiles, ReportMergeTest
-from bot.features.runs.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
+from bot.features.runs.jobs.arguments import JobOrder, LeasedJob
+from bot.features.runs.merge_test_arguments import PullHead, ReportedFiles, ReportMergeTest
+from bot.features.runs.released.arguments import ListChores, OfferMergeTests
+from bot.features.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestOffer
+from bot.record.plain import to_plain
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps
-from bot.runner.jobs.kinds.merge_test import run_merge_test
+from bot.runner.jobs.kinds.merge_test import run_job
+from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner
 from bot.toolchains.project_command import place_in_root
 from tests.runner.merge_tests_harness import RENAMED, open_morning
@@ -160,7 +163,7 @@ async def test_merge_waits_while_the_packages_cannot_be_installed(morning, tmp_p
     morning.machine.configure(setup=((str(installer), "ci"),))
     await morning.request_merge(pull)
     for exit_code in (1, 0):  # At first, the program is missing.
-        await morning.do_chores()
+        await morning.do_jobs()
         await morning.skip_minutes(1)
         assert "tries again by itself" in (await morning.find_request_row(pull, pull)).note
         installer.write_text(f"#!/bin/sh\nexit {exit_code}\n")
@@ -179,7 +182,12 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
 
     for number in (fork.at.number, job.number):
         head = PullHead(fork.at.repo, number, fork.branch.head)
-        await run_merge_test(parts, replace(job, heads=(head,)))
+        order = JobOrder(1, to_plain(replace(job, heads=(head,))))
+        session = JobSession(
+            parts.bot, LeasedJob(lease="none", kind="", subject=pull, profile=PROFILE, order=order), {}
+        )
+        session.parts = parts
+        await run_job(session)
     assert morning.kit.count_test_runs() == 0
 
     token = (await morning.machine.claim_issue("true")).job.issue_token
@@ -259,7 +267,7 @@ async def test_up_withdraws_its_offer_for_a_profile_that_is_gone(morning):
     bot = morning.machine.parts.bot
     assert (await bot.call(LIST_OPERATION, ListMerge(pull))).pulls[0].tester
 
-    await ChoreWorker(morning.lab.environment(), set()).renew_offers()
+    await asyncio.to_thread(LocalJobs(morning.lab.environment(), print).do_due_jobs)
 
     assert "no runner" in (await bot.call(LIST_OPERATION, ListMerge(pull))).pulls[0].test
 

@@ -10,8 +10,9 @@ import pytest
 
 from bot.features.runs import arguments as runs
 from bot.features.runs.limits import build_budget
-from bot.features.runs.operations import LIST, REPORT_READING, SET, TAKE_READING
-from bot.features.runs.reading_arguments import ReportReading, TakeReading
+from bot.features.runs.operations import LIST, SET
+from bot.features.runs.released.arguments import ReportReading, TakeReading
+from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.record.readings import InputFile
 from bot.runner.agents.profiles import SharedPaths
@@ -75,10 +76,10 @@ async def test_no_agent_starts_for_an_outsiders_plan_or_for_a_comment_that_names
     lab = planner.lab
     plan = lab.open("web", "Cards", PLAN_TEXT, by="stranger")
     await planner.ask(plan)
-    assert not planner.board.readings
+    assert not planner.board.posted
     lab.comment(PLAN, f"/ecos split --agent {PROFILE}")
-    await lab.until(lambda: planner.board.readings or lab.comments(PLAN)[1:])
-    assert not planner.board.readings
+    await lab.until(lambda: planner.board.posted or lab.comments(PLAN)[1:])
+    assert not planner.board.posted
 
     assert "only in a terminal" in await planner.read_reply()
     assert "approve-text" in lab.comments(plan)[-1]
@@ -162,13 +163,13 @@ async def test_planner_outlasts_a_sleep_and_ends_its_draft_when_it_is_stopped(pl
     serving = asyncio.create_task(planner.serve())
     await planner.lab.until(lambda: planner.prompts)
     planner.lab.skip(3_600_000)
-    await planner.lab.until(lambda: planner.account.reading.time)
+    await planner.lab.until(lambda: planner.account.jobs[0].use.time)
     assert planner.is_drafting
 
     await cancel_and_wait(serving, repeat_seconds=60)
 
     assert "was stopped" in await planner.read_reply()
-    assert planner.account.reading is None
+    assert not planner.account.jobs
 
 
 async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner):
@@ -176,7 +177,7 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     stage = planner.lab.stage
     await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
     await planner.ask()
-    taken = await bot.call(TAKE_READING, TakeReading(planner.board.readings[0].job.name, runs.ProfileLimits()))
+    taken = await bot.call(TAKE_READING, TakeReading(planner.board.posted[0].job.subject, runs.ProfileLimits()))
     await bot.call(REPORT_READING, ReportReading(PROFILE, taken.grant.token, 9, 0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"
@@ -184,10 +185,10 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     assert listing.can_go_on  # So the machine stays awake.
     assert listing.profiles[0].is_planning
 
-    await planner.lab.until(lambda: planner.lab.skip(6_000) or not planner.account.reading)
+    await planner.lab.until(lambda: planner.lab.skip(6_000) or not planner.is_drafting)
 
     assert "was stopped" in await planner.read_reply()
-    assert (planner.account.today.time, planner.account.today.cost) == (9_000, 500_000)
+    assert (planner.account.today.time, planner.account.today.cost) == (39_000, 500_000)  # with the unlogged time
 
 
 @pytest.mark.long

@@ -9,11 +9,9 @@ import pytest
 from bot.features.merging.arguments import ListMerge
 from bot.features.merging.operations import LIST_OPERATION
 from bot.features.runs import arguments as runs
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES, TOGETHER
+from bot.features.runs.operations import TOGETHER
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.jobs.chores import ChoreWatcher
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.vocabulary import RepoName
@@ -150,8 +148,7 @@ async def test_issue_whose_work_a_person_deleted_can_be_dropped(tmp_path, togeth
 
         morning.lab.comment(INDEX, "/ecos drop")
         await morning.lab.stage.rest()
-        for job in (await parts.bot.call(CHORES, ListChores())).reverts:
-            await ChoreWatcher().try_chore(parts, job)
+        await morning.machine.do_jobs("revert")
         await morning.lab.stage.rest()
 
         assert morning.lab.issue(INDEX).reason == "not_planned"

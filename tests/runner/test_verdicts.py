@@ -6,8 +6,8 @@ import sys
 
 import pytest
 
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES
+from bot.features.runs.released.arguments import ListChores
+from bot.features.runs.released.operations import CHORES
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
@@ -69,4 +69,4 @@ async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, i
 
         assert re.findall("## Verdict: (.*)", get_pull(lab, issue).body) == ["not checked"]
         await lab.stage.rest()
-        assert not (await machine.parts.bot.call(CHORES, ListChores())).list_all()
+        assert not (await machine.parts.bot.call(CHORES, ListChores())).verdicts

@@ -51,6 +51,7 @@ def _format_agent(row: AgentRow) -> str:
         f"{row.name} works",
         row.repositories and f" in {', '.join(row.repositories)}",
         (row.user or row.bot) and f" as {row.user or row.bot}",
+        row.jobs and ", and takes every job there",
         not row.confirmed and f", once {row.user} comments `/ecos agent {row.name}` on any issue",
         not row.has_token and f" (no token: `ecos agent add {row.name}` makes one)",
     )

@@ -17,7 +17,7 @@ import click
 
 from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option, locate_runner_folder
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.cli.agents.run_screen import NO_SANDBOX_WARNING, show_slot_table
+from bot.cli.agents.run_screen import show_slot_table
 from bot.cli.agents.run_tests import tests_command
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
@@ -36,6 +36,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_pr
 from bot.runner.libraries.surroundings import preview_siblings
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
+from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
@@ -223,13 +224,11 @@ async def _run_agents(environment: Mapping[str, str], options: Options, profile:
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
                 parts.folder.record_profile_source(profile.name, options.profiles, has_wrapper=profile.has_wrapper)
-                needs_warning = not profile.has_wrapper and parts.folder.record_wrapper_warning(profile.name)
+                warn_of_missing_wrapper(profile, parts.folder, partial(print_safe_text, err=True))
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
                 ) from None
-            if needs_warning:
-                print_safe_text(NO_SANDBOX_WARNING.format(name=profile.name), err=True)
             request = await _build_work_request(parts, options, name)
             if request.plan and options.together is not None:
                 await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))

@@ -22,11 +22,6 @@ from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
-NO_SANDBOX_WARNING = (
-    "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, run the agent in a container or in bubblewrap:\n"
-    "see docs/reference/profiles.md#wrap-the-agent"
-)
 REFRESH_SECONDS = 0.5
 _RIGHT_MARGIN_COLUMNS = 4
 """The columns that are kept free for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""

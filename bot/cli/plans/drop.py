@@ -1,22 +1,20 @@
 """``ecos drop``: says what builds on an issue, asks for confirmation, and takes the issue's work out."""
 
-import asyncio
 import time
 from collections.abc import Mapping
 from functools import partial
 
 import click
 
-from bot.cli.agents.local_chores import LocalChores
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.errors import UserMistake
-from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.drop_arguments import DropIssue, DropPreview, DropProgress, FollowDrop
-from bot.features.runs.operations import CHORES, DROP, FOLLOW_DROP
+from bot.features.runs.operations import DROP, FOLLOW_DROP
 from bot.system.terminal import has_terminal
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -59,11 +57,9 @@ def _confirm_drop(preview: DropPreview) -> bool:
 
 def _follow_drop(environment: Mapping[str, str], preview: DropPreview) -> DropProgress:
     """Do the revert on this machine if that is possible, and return how far the drop has got."""
-    local_chores = LocalChores(environment, partial(print_safe_text, err=True))
+    jobs = LocalJobs(environment, partial(print_safe_text, err=True), only=(preview.item, *preview.pull_requests))
     for _ in range(MAX_POLLS):
-        reverts = call_as_operator(environment, CHORES, ListChores()).reverts
-        own_reverts = [job for job in reverts if job.pull_request in preview.pull_requests]
-        asyncio.run(local_chores.try_due(own_reverts))
+        jobs.do_due_jobs()
         progress = call_as_operator(environment, FOLLOW_DROP, FollowDrop(preview.item))
         if progress.stage not in ("closing", "due"):
             break

@@ -1,11 +1,11 @@
 """``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
-import asyncio
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import closing
 from dataclasses import asdict, replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 import click
 
@@ -37,10 +37,12 @@ from bot.features.merging.arguments import (
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.runs import arguments as runs
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES, LIST
+from bot.features.runs.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
+
+if TYPE_CHECKING:
+    from bot.cli.agents.local_jobs import LocalJobs
 
 POLL_INTERVAL_SECONDS = 1.0
 """The time between two requests to the bot."""
@@ -144,9 +146,8 @@ def merge_command(
         ),
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
-    may_have_chores = any(row.pins or row.tester for row in merge_list.pulls)
     with closing(sleep_guard):
-        final_state = _follow_merge(environment, item, sleep_guard, may_have_chores=may_have_chores)
+        final_state = _follow_merge(environment, item, sleep_guard, _prepare_jobs(environment, merge_list))
     exit_code = _report_merge_result(merge_list, final_state)
     offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
     return exit_code
@@ -228,11 +229,10 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
 
 
 def _follow_merge(
-    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, *, may_have_chores: bool
+    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, jobs: "LocalJobs | None"
 ) -> MergeList:
     """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
     printed = set[str]()
-    try_chores = _prepare_chores(environment) if may_have_chores else None
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
@@ -245,28 +245,18 @@ def _follow_merge(
         if sleep_guard.is_enabled:
             # A merge that waits for the user's release cannot go on.
             sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
-        if try_chores:
-            try_chores(progress)
+        if jobs:
+            jobs.do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _prepare_chores(environment: Mapping[str, str]) -> Callable[[MergeList], None]:
-    """Return the function that tries the due chores of a request on this machine."""
-    local_chores = None
+def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> "LocalJobs | None":
+    """Return what does the tests and pins of a request on this machine, if it may have any."""
+    if not any(row.pins or row.tester for row in merge_list.pulls):
+        return None
+    from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415 the runner takes long to import
 
-    def try_chores(progress: MergeList) -> None:
-        nonlocal local_chores
-        requested = {row.item for row in progress.request}
-        all_chores = call_as_operator(environment, CHORES, ListChores()).list_all()
-        chores = [chore for chore in all_chores if chore.pull_request in requested]
-        if chores and local_chores is None:
-            from bot.cli.agents.local_chores import LocalChores  # noqa: PLC0415 the runner takes long to import
-
-            local_chores = LocalChores(environment, partial(print_safe_text, err=True))
-        if local_chores:
-            asyncio.run(local_chores.try_due(chores))
-
-    return try_chores
+    return LocalJobs(environment, partial(print_safe_text, err=True), only=(row.item for row in merge_list.pulls))
 
 
 def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:

@@ -2,13 +2,13 @@
 
 import asyncio
 from collections.abc import Callable, Mapping
+from contextlib import aclosing
 from functools import partial
 
-from bot.cli.agents.local_readings import open_reading_parts
+from bot.cli.agents.local_jobs import LocalJobs, open_reading_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
-from bot.runner.jobs.kinds.planning import try_reading
 from bot.system.tasks import cancel_and_wait
 
 POLL_INTERVAL_SECONDS = 0.25
@@ -30,6 +30,7 @@ def run_planning_agent(
 ) -> None:
     """Let the agent work on ``draft`` and show its progress, until the draft is written or has ended."""
     progress = DraftProgress(environment, draft)
+    jobs = LocalJobs(environment, _tell, only=[draft])
 
     async def show_progress() -> None:
         while True:
@@ -38,14 +39,14 @@ def run_planning_agent(
 
     async def serve_draft() -> None:
         async with (
-            open_reading_parts(environment, profile, _tell) as parts,
+            aclosing(jobs.bot),
             stay_awake_for_work(environment, has_attempt=lambda: True),
         ):
             progress_task = asyncio.create_task(show_progress())
             try:
                 while not (is_reported() or progress.has_ended):
                     progress.raise_if_stuck()
-                    await try_reading(parts, draft)
+                    await jobs.loop.run_until_idle()
                     await asyncio.sleep(POLL_INTERVAL_SECONDS)
             finally:
                 await cancel_and_wait(progress_task)

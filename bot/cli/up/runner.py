@@ -1,11 +1,14 @@
 """Starts the runner of ``ecos up``."""
 
 from collections.abc import Mapping
+from contextlib import aclosing
 
-from bot.cli.agents.daily_limit import limit_new_profile
+from bot.cli.agents.local_jobs import connect_as_operator
 from bot.cli.agents.run import run_profile
+from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
 from bot.runner.agents.profiles import load_profile
+from bot.runner.profiles.enrolment import enroll_profile
 
 
 async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
@@ -14,8 +17,8 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
     Raises Misconfigured, UserMistake or Outage.
     """
     profile = load_profile(agent, None, environment)
-    await limit_new_profile(environment, profile)
-    if profile.reviewer_profile:
-        await limit_new_profile(environment, profile.reviewer_profile)
+    async with aclosing(connect_as_operator(environment)) as bot:
+        for used_profile in filter(None, (profile, profile.reviewer_profile)):
+            await enroll_profile(bot, used_profile, print_safe_text)
     # `ecos up` holds the wake lock itself, also without a runner.
     await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, profile)

@@ -16,13 +16,12 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
-from bot.cli.up.chores import ChoreWorker
 from bot.cli.up.dashboard import restore_dashboard
 from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
+from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.cli.up.preflight import LazyMachine
-from bot.cli.up.readings import ReadingWorker
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
@@ -38,8 +37,7 @@ from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
 _NEEDS_WORKER_NAME = "what needs you"
-_CHORES_WORKER_NAME = "chores"
-_READINGS_WORKER_NAME = "readings"
+_JOBS_WORKER_NAME = "jobs of runners"
 _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
@@ -79,20 +77,17 @@ async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str 
         supervisor = replica.bot.supervisor
         messenger = Messenger(terminal.load_settings(), str(replica.dashboard), replica.bot.calls.ports.now())
         supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot, messenger))
-        busy_profiles = {agent} if agent else set()
-        supervisor.keep_running(_CHORES_WORKER_NAME, ChoreWorker(terminal.load_settings(), busy_profiles))
-        board = replica.bot.calls.ports.reading_board
-        supervisor.keep_running(_READINGS_WORKER_NAME, ReadingWorker(terminal.load_settings(), board))
+        supervisor.keep_running(_JOBS_WORKER_NAME, JobWorker(terminal.load_settings()))
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
-            supervisor.start_essential("runner", _run_agent(terminal, agent, stop, busy_profiles)),
+            supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
         ]
         try:
             async with stay_awake_for_work(terminal.load_settings(), has_message=messenger.has_message):
                 await wait_for_stop(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _CHORES_WORKER_NAME, _READINGS_WORKER_NAME)
+            await supervisor.stop_parts(_NEEDS_WORKER_NAME, _JOBS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
             await messenger.aclose()
 
@@ -111,10 +106,10 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
         print_with_time(crewai_problem)
 
 
-async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event, busy_profiles: set[str]) -> None:
+async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
     """Run the runner for ``agent``, which takes over Ctrl-C, and set ``stop`` when it ends.
 
-    If the runner cannot run, the bot goes on without it, and ``agent`` leaves ``busy_profiles``.
+    If the runner cannot run, the bot goes on without it.
     """
     if agent is None:
         print_safe_text(substitute_program_name("No agent works on issues. `ecos up --agent NAME` starts one."))
@@ -123,7 +118,6 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event,
         try:
             await run_with_limit(terminal.load_settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
-            busy_profiles.clear()
             add_stop_signal_handler(stop.set)
             print_with_time(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
         except click.Abort:  # a second Ctrl-C

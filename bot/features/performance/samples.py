@@ -16,8 +16,9 @@ from bot.features.drafts.inbounds import BRIEF_STEP
 from bot.features.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, MeasuredStatus, StatusTracker
 from bot.features.performance.slots import SlotTracker
 from bot.features.runs.facts import AttemptBegun
-from bot.features.runs.plan_review.facts import PlanReviewCharged
-from bot.features.runs.readings.review_facts import ReviewCharged
+from bot.features.runs.jobs.booking import JobCharged
+from bot.features.runs.released.facts import PlanReviewCharged
+from bot.features.runs.reviews.facts import ReviewCharged
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
@@ -28,6 +29,7 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, TerminalCommandSubmitted
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.attempts import JobBooking
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER
 from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State
@@ -211,7 +213,11 @@ class SampleCollector:
                     self._leave_out_silence(item)
             case AttemptBegun(item, plan=plan, skills=skills):
                 self._slot_tracker.set_attempt_scope(item, (plan, skills))
-            case ReviewCharged(item, charge=charge) | PlanReviewCharged(item, charge=charge):
+            case (
+                ReviewCharged(item, charge=charge)
+                | PlanReviewCharged(item, charge=charge)
+                | JobCharged(JobBooking(reviewed_plan=IssueId() as item), charge)
+            ):
                 self._add_sample(item, charge.profile, "review-time", charge.time)
                 if charge.cost:  # Without a limit in dollars, an unknown cost is reported as 0.
                     self._add_sample(item, charge.profile, "cost", charge.cost)

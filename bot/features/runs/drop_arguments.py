@@ -8,8 +8,8 @@ from typing import Literal
 from msgspec import Struct
 
 from bot.api.arguments import Arguments, Item
-from bot.features.runs.chore import Chore
 from bot.features.runs.pin_arguments import CommitId, PassedTests, ProfileName
+from bot.features.runs.pull_job import PullJob
 
 RevertOutcome = Literal["out", "empty", "conflict", "fault"]
 """What has become of a revert. After ``empty``, the work is out and the pull request changes nothing."""
@@ -52,7 +52,7 @@ class DropProgress(Struct, frozen=True, kw_only=True):
     message: str
 
 
-class RevertJob(Chore, frozen=True, kw_only=True):
+class RevertJob(PullJob, frozen=True, kw_only=True):
     """The job of taking the work of a dropped issue out of a joint pull request."""
 
     issue: int

@@ -13,13 +13,14 @@ from bot.features.runs import (
     rules,
     texts,
 )
+from bot.features.runs.jobs import booking
+from bot.features.runs.jobs.watcher import JobWatcher
 from bot.features.runs.plan_review import facts as plan_review_facts
 from bot.features.runs.plan_review import rules as plan_review_rules
-from bot.features.runs.plan_review.watcher import LostPlanReviewWatcher
 from bot.features.runs.push_watcher import PushWatcher
-from bot.features.runs.readings import facts as reading_facts
-from bot.features.runs.readings import review_facts, review_rules
-from bot.features.runs.readings.watcher import LostReadingWatcher
+from bot.features.runs.released import facts as released_facts
+from bot.features.runs.reviews import facts as review_facts
+from bot.features.runs.reviews import rules as review_rules
 from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -40,9 +41,10 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.FOLDS,
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
-        reading_facts.FOLD,
+        *booking.FOLDS,
+        *released_facts.FOLDS,
         *review_facts.FOLDS,
-        *plan_review_facts.FOLDS,
+        plan_review_facts.FOLD,
         requests.FOLD,
     ),
     tables=(
@@ -67,7 +69,8 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
-        *reading_facts.LOG_DESCRIPTIONS,
+        *booking.LOG_DESCRIPTIONS,
+        *released_facts.LOG_DESCRIPTIONS,
         *review_facts.LOG_DESCRIPTIONS,
         *plan_review_facts.LOG_DESCRIPTIONS,
     ),
@@ -78,9 +81,9 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,
         push_rules.decide_push,
-        reading_facts.decide_reading,
         review_rules.decide_review_call,
         plan_review_rules.decide_plan_review,
+        booking.decide_job_call,
     ),
     decision_inputs=(
         rules.NEEDS,
@@ -88,9 +91,9 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.NEEDS,
         pin_facts.NEEDS,
         push_rules.NEEDS,
-        reading_facts.NEEDS,
+        booking.NEEDS,
         review_rules.NEEDS,
         plan_review_rules.NEEDS,
     ),
-    workers=(LostAttemptWatcher, LostReadingWatcher, LostPlanReviewWatcher, PushWatcher),
+    workers=(LostAttemptWatcher, JobWatcher, PushWatcher),
 )

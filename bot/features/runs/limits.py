@@ -63,10 +63,9 @@ class ProfileBudget:
 
     @property
     def running_reviews(self) -> list[ReviewBooking]:
-        """The reviews that this profile does now, for a plan or for attempts of any profile."""
+        """The jobs that this profile's agent does now, and its reviews for attempts of any profile."""
         reviews = [booking.review for booking in list_running_bookings(self.state)]
-        if self.account.plan_review:
-            reviews.append(self.account.plan_review.review)
+        reviews += (job.use for job in self.account.jobs)
         return [review for review in reviews if review and review.profile == self.profile]
 
     @property
@@ -76,8 +75,8 @@ class ProfileBudget:
 
     @property
     def is_busy(self) -> bool:
-        """Whether an attempt, a reading or a review runs, and so reserves a part of the daily limits."""
-        return bool(self.account.running or self.account.reading or self.running_reviews)
+        """Whether an attempt, a job or a review runs, and so reserves a part of the daily limits."""
+        return bool(self.account.running or self.running_reviews)
 
     def find_runner_obstacle(self, runner: str) -> TurnCause | None:
         """Return why ``runner`` may not start any attempt at all, or None if it may."""
@@ -87,8 +86,8 @@ class ProfileBudget:
             return TurnCause.BACKOFF
         return self._find_reached_daily_limit()
 
-    def find_reading_obstacle(self) -> TurnCause | None:
-        """Return why no reading may start, or None. It needs no free slot, since a person waits for it."""
+    def find_job_obstacle(self) -> TurnCause | None:
+        """Return why the agent may not start for a job that counts as an attempt, or None."""
         if self.pause and self.pause.only is None:
             return TurnCause.PAUSED
         return self._find_reached_daily_limit()
@@ -104,7 +103,8 @@ class ProfileBudget:
     @property
     def has_attempts_left_today(self) -> bool:
         attempts = get_usage_today(self.account, self.now).attempts + len(self.account.running)
-        return not self._is_limit_reached("daily_attempts", attempts + bool(self.account.reading))
+        attempts += sum(job.reviewed_plan is None for job in self.account.jobs)
+        return not self._is_limit_reached("daily_attempts", attempts)
 
     def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
@@ -244,10 +244,8 @@ class ProfileBudget:
         if (daily_limit := self.limits.get(f"daily_{limit_name}")) is None:
             return None
         today = get_usage_today(self.account, self.now)
-        if reading := self.account.reading:
-            today += Usage(time=reading.most_time, cost=reading.most_cost or reading.cost or 0)
-        if plan_review := self.account.plan_review:
-            today += plan_review.review.reservation
+        for job in self.account.jobs:
+            today += job.use.reservation
         for booking in list_running_bookings(self.state):
             if own_booking is None or booking.token != own_booking.token:
                 today += self._compute_reservation(booking)

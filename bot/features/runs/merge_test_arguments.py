@@ -8,7 +8,6 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
-from bot.features.runs.chore import Chore
 from bot.features.runs.pin_arguments import (
     MAX_SIBLINGS_PER_RESULT,
     CommandText,
@@ -16,20 +15,11 @@ from bot.features.runs.pin_arguments import (
     ProfileName,
     UncheckedCommands,
 )
-from bot.record.merge_tests import RepositoryPattern
+from bot.features.runs.pull_job import PullJob
 
 MAX_NAMED_FAILURES = 5
 
 ReportedOutcome = Literal["passed", "failed", "conflict", "base-fails", "no-command", "fault"]
-
-
-class OfferMergeTests(Arguments, frozen=True):
-    """Say for which repositories ``runner`` tests merges from now on. Without ``patterns``, it has stopped."""
-
-    profile: ProfileName
-    runner: Annotated[str, Meta(pattern=r"\A[\w-]{1,40}\Z")]
-    patterns: Annotated[tuple[RepositoryPattern, ...], Meta(max_length=5_000)] = ()
-    has_wrapper: bool = True
 
 
 class PullHead(Struct, frozen=True):
@@ -40,7 +30,7 @@ class PullHead(Struct, frozen=True):
     commit: str
 
 
-class MergeTestJob(Chore, frozen=True, kw_only=True):
+class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """A pull request whose merge into the newest commit of the branch ``base`` is to be tested."""
 
     base: str

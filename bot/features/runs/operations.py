@@ -4,9 +4,10 @@ from typing import TYPE_CHECKING
 
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.runs import arguments as types
-from bot.features.runs import chore_arguments, merge_test_arguments, pin_arguments, reading_arguments
 from bot.features.runs import drop_arguments as drops
-from bot.features.runs.plan_review import arguments as plan_reviews
+from bot.features.runs import pin_arguments
+from bot.features.runs.jobs import arguments as jobs
+from bot.features.runs.reviews import arguments as reviews
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -109,35 +110,19 @@ PRIVATE_DEPENDENCIES = Operation(
     effect=READS,
     right=RUNNER,
 )
-CHORES = Operation(
-    name="runs.chores",
-    params=chore_arguments.ListChores,
-    result=chore_arguments.Chores,
-    handler=lambda bot: _get_run_service(bot).list_chores,
-    effect=READS,
-    right=RUNNER,
-)
-REPORT_PINS = Operation(
-    name="runs.report_pins",
-    params=pin_arguments.ReportPins,
-    result=bool,
-    handler=lambda bot: _get_run_service(bot).record_pin_report,
+TAKE_JOB = Operation(
+    name="runs.take_job",
+    params=jobs.TakeJob,
+    result=jobs.TakeResult,
+    handler=lambda bot: _get_run_service(bot).take_job,
     effect=IDEMPOTENT,
     right=RUNNER,
 )
-OFFER_MERGE_TESTS = Operation(
-    name="runs.offer_merge_tests",
-    params=merge_test_arguments.OfferMergeTests,
-    result=bool,
-    handler=lambda bot: _get_run_service(bot).record_merge_test_offer,
-    effect=IDEMPOTENT,
-    right=RUNNER,
-)
-REPORT_MERGE_TEST = Operation(
-    name="runs.report_merge_test",
-    params=merge_test_arguments.ReportMergeTest,
-    result=bool,
-    handler=lambda bot: _get_run_service(bot).record_merge_test,
+REPORT_JOB = Operation(
+    name="runs.report_job",
+    params=jobs.ReportJob,
+    result=jobs.ReportResult,
+    handler=lambda bot: _get_run_service(bot).report_job,
     effect=IDEMPOTENT,
     right=RUNNER,
 )
@@ -172,56 +157,19 @@ FOLLOW_DROP = Operation(
     handler=lambda bot: _get_run_service(bot).follow_drop,
     effect=READS,
 )
-REPORT_REVERT = Operation(
-    name="runs.report_revert",
-    params=drops.ReportRevert,
-    result=bool,
-    handler=lambda bot: _get_run_service(bot).record_revert,
-    effect=IDEMPOTENT,
-    right=RUNNER,
-)
-TAKE_READING = Operation(
-    name="runs.take_reading",
-    params=reading_arguments.TakeReading,
-    result=reading_arguments.TakeResult,
-    handler=lambda bot: _get_run_service(bot).readings.take_reading,
-)
-REPORT_READING = Operation(
-    name="runs.report_reading",
-    params=reading_arguments.ReportReading,
-    result=reading_arguments.ReportResult,
-    handler=lambda bot: _get_run_service(bot).readings.record_report,
-    effect=IDEMPOTENT,
-)
 BEGIN_REVIEW = Operation(
     name="runs.begin_review",
-    params=reading_arguments.BeginReview,
-    result=reading_arguments.ReviewAllowance,
+    params=reviews.BeginReview,
+    result=reviews.ReviewAllowance,
     handler=lambda bot: _get_run_service(bot).begin_review,
     effect=IDEMPOTENT,
     right=RUNNER,
 )
 REPORT_REVIEW = Operation(
     name="runs.report_review",
-    params=reading_arguments.ReportReview,
+    params=reviews.ReportReview,
     result=bool,
     handler=lambda bot: _get_run_service(bot).record_review_use,
-    effect=IDEMPOTENT,
-    right=RUNNER,
-)
-TAKE_PLAN_REVIEW = Operation(
-    name="runs.take_plan_review",
-    params=plan_reviews.TakePlanReview,
-    result=plan_reviews.PlanReviewOffer,
-    handler=lambda bot: _get_run_service(bot).take_plan_review,
-    effect=IDEMPOTENT,
-    right=RUNNER,
-)
-REPORT_PLAN_REVIEW = Operation(
-    name="runs.report_plan_review",
-    params=plan_reviews.ReportPlanReview,
-    result=bool,
-    handler=lambda bot: _get_run_service(bot).record_plan_review,
     effect=IDEMPOTENT,
     right=RUNNER,
 )

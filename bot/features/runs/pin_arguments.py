@@ -3,12 +3,12 @@
 Runners import this module, so it must not import the state.
 """
 
-from typing import Annotated, Literal, Self
+from typing import Annotated, Literal
 
 from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
-from bot.features.runs.chore import Chore
+from bot.features.runs.pull_job import PullJob
 from bot.vocabulary import PinKind, PinStage
 
 MAX_NAMED_DEPENDENCIES = 1_000
@@ -58,7 +58,8 @@ class PassedTests(Struct, frozen=True, kw_only=True):
     """Whether something failed, and was excused since it failed on the base too."""
     unchecked_commands: UncheckedCommands = ()
     commands_digest: Annotated[str, Meta(max_length=64)] = ""
-    """The digest of the set-up and test commands, as in the runner's offer to test merges."""
+    """The digest of the set-up and test commands, as in the runner's request for jobs."""
+    has_wrapper: bool | None = None
 
 
 class FailedCommand(Struct, frozen=True):
@@ -94,8 +95,8 @@ class PinJobLibrary(Struct, frozen=True, kw_only=True):
     """The version that a person has named, if any."""
 
 
-class PinJob(Chore, frozen=True, kw_only=True):
-    """A pull request that a runner of ``profile`` is to test without stand-ins, and whose pins it may move."""
+class PinJob(PullJob, frozen=True, kw_only=True):
+    """A pull request that a runner is to test without stand-ins, and whose pins it may move."""
 
     language: str
     head: str
@@ -111,14 +112,6 @@ class PinJob(Chore, frozen=True, kw_only=True):
     """The commits that have passed without stand-ins."""
     is_awaited: bool
     """Whether a request to merge waits for the pull request."""
-
-    def renews(self, earlier: Self) -> bool:
-        """Return whether the job is for another commit than ``earlier``, or a person has asked for it again."""
-        is_same_work = (earlier.head, earlier.libraries) == (self.head, self.libraries)
-        return self.stage is PinStage.DUE and not (earlier.stage is PinStage.DUE and is_same_work)
-
-    def repeats(self, earlier: Self) -> bool:
-        return self.stage is earlier.stage and self.stage is not PinStage.RELEASE
 
 
 class PinTarget(Struct, frozen=True):

@@ -36,8 +36,8 @@ from bot.features.runs.facts import (
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
-from bot.features.runs.readings.review_rules import charge_lost_review
 from bot.features.runs.repair_triggers import list_repair_triggers
+from bot.features.runs.reviews.rules import charge_lost_review
 from bot.features.runs.turns.guard import StartGuard
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

@@ -101,7 +101,7 @@ class WorkerContext:
         self.limits = limits
         self.crews = ports.crews
         self.planning_profile = ports.planning_profile
-        self.reading_board = ports.reading_board
+        self.job_board = ports.job_board
         self.session = ports.session
         self.warn = ports.warn
         self.library = ports.library

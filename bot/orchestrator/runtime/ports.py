@@ -12,8 +12,8 @@ from bot.github.own.rival_detector import RivalDetector
 from bot.github.port import GitHub
 from bot.log.history import HistoryReader
 from bot.log.port import Log
+from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.runtime.paper_library import PaperLibrary
-from bot.orchestrator.runtime.reading_board import ReadingBoard
 from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import SessionContents
@@ -66,4 +66,4 @@ class Ports:
     """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
-    reading_board: ReadingBoard = field(default_factory=ReadingBoard)
+    job_board: JobBoard = field(default_factory=JobBoard)

@@ -174,9 +174,9 @@ class AgentLaunchProfile:
         names = [key for key in (*self.repositories, *self.accepted) if glob.escape(key) == key]
         exact = ((name, self.test_commands_for(name)) for name in names)
         wildcards = (
-            (key, steps.test)
+            (key, self.test_commands_for(key))
             for key, steps in reversed([*self.repositories.items()])
-            if key not in names and steps.test is not None
+            if key not in names and (steps.test is not None or steps.setup is not None)
         )
         return tuple(
             RepositoryPattern(pattern, bool(commands), self.digest_commands_for(pattern))

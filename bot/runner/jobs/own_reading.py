@@ -10,11 +10,12 @@ import msgspec
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.arguments import ProfileLimits
-from bot.features.runs.operations import REPORT_READING, TAKE_READING
-from bot.features.runs.reading_arguments import ReportReading, TakeReading
+from bot.features.runs.released.arguments import ReportReading, TakeReading
+from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.record.draft import CrewFault
+from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS
 from bot.runner.parts import RunnerParts
-from bot.runner.reading.agent import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, ReadingAgent
+from bot.runner.reading.agent import ReadingAgent
 from bot.system.tasks import cancel_and_wait, wait_for
 
 Answer = TypeVar("Answer")

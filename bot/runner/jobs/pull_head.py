@@ -1,15 +1,28 @@
-"""Fetches the branch to which a chore adds a commit."""
+"""Has what the jobs on a pull request share: their files, and the branch to which they add a commit."""
 
-from bot.features.runs.chore import Chore
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+from bot.features.runs.pull_job import PullJob
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
 from bot.vocabulary import IssueRef, RepoName
 
 
-async def fetch_pull_head(parts: RunnerParts, job: Chore, issues: tuple[int, ...]) -> CheckoutTarget | None:
+@asynccontextmanager
+async def use_pull_files(session: JobSession, job: PullJob) -> AsyncIterator[None]:
+    """Reserve the scratch folder of the job's pull request, and remove it after a try that has come to its end."""
+    files = session.parts.folder.get_issue_files(job.pull_request)
+    async with session.use_files(files):
+        yield
+        files.remove()
+
+
+async def fetch_pull_head(parts: RunnerParts, job: PullJob, issues: tuple[int, ...]) -> CheckoutTarget | None:
     """Fetch the newest commit of the pull request. Return ``None`` if the runner must not push to its branch."""
     pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
     remote = await parts.pulls.fetch_repository(pull.repo)

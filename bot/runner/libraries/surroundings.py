@@ -30,6 +30,7 @@ class Surroundings:
     dependencies: GitDependencies
     commands_digest: str = ""
     """The digest of the set-up and test commands that the profile has for the commit's repository."""
+    has_wrapper: bool = False
 
     @property
     def served_copies(self) -> list[ServedCopy]:
@@ -119,4 +120,5 @@ async def gather_surroundings(
                 dependencies = await serve_trial_merge(parts, dependencies, row.sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
-    return Surroundings(files, siblings, stand_ins, dependencies, parts.profile.digest_commands_for(repository))
+    digest = parts.profile.digest_commands_for(repository)
+    return Surroundings(files, siblings, stand_ins, dependencies, digest, parts.profile.has_wrapper)

@@ -12,9 +12,6 @@ from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree
 
-REPORT_INTERVAL_SECONDS = 2
-"""How often the bot is told what the agent has used."""
-LAST_REPORT_TIMEOUT_SECONDS = 5
 DOLLAR_SHARE_PER_RUN = 0.75
 """The part of the remaining money that one run gets. It may report no cost, and a correction may follow."""
 

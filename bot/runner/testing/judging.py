@@ -54,6 +54,7 @@ class Judgement:
             has_old_failures=self.has_old_failures,
             unchecked_commands=self.unchecked_commands,
             commands_digest=surroundings.commands_digest,
+            has_wrapper=surroundings.has_wrapper,
         )
 
 

@@ -83,7 +83,7 @@ class ReviewCharge:
 
 @dataclass(frozen=True, slots=True)
 class ReviewBooking:
-    """A running review by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
+    """A running review or job by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
 
     name: str
     profile: str
@@ -105,12 +105,14 @@ class ReviewBooking:
 
 
 @dataclass(frozen=True, slots=True)
-class PlanReviewBooking:
-    """The running review of ``plan``, which a runner of the profile ``author`` has begun."""
+class JobBooking:
+    """The running agent of a job. The name of ``use`` is the job's lease."""
 
-    plan: IssueId
-    author: str
-    review: ReviewBooking
+    use: ReviewBooking
+    reviewed_plan: IssueId | None = None
+    """The plan that the agent reviews. Any other job counts as one of the day's attempts."""
+    taker: str = ""
+    """For a review, the agent whose runner has begun it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,17 +248,6 @@ class AttemptBooking:
 
 
 @dataclass(frozen=True, slots=True)
-class ReadingBooking:
-    """A running reading as it is booked on its profile's account. Time and cost are as in ``AttemptBooking``."""
-
-    token: str
-    most_time: int
-    most_cost: int | None
-    time: int = 0
-    cost: int | None = None
-
-
-@dataclass(frozen=True, slots=True)
 class ProfilePause:
     """A pause during which a profile starts no attempts.
 
@@ -320,8 +311,7 @@ class ProfileAccount:
     backoffs: tuple[RunnerBackoff, ...] = ()
     opened: int = 0
     """How many pull requests the profile has ever opened."""
-    reading: ReadingBooking | None = None
-    plan_review: PlanReviewBooking | None = None
+    jobs: tuple[JobBooking, ...] = ()
 
 
 def _update_account_after_transfer(account: ProfileAccount, item: IssueId, new_item: IssueId) -> ProfileAccount:
@@ -377,6 +367,14 @@ def find_booking(profile: str, token: Index, state: State) -> AttemptBooking | N
     """Return the booking of the running attempt of ``profile`` with the claim ``token``, or None if there is none."""
     running = get_profile_account(profile, state).running
     return next((booking for booking in running if booking.token == token), None)
+
+
+def list_job_bookings(state: State) -> list[JobBooking]:
+    return [booking for _, account in sorted(PROFILE_ACCOUNTS.of(state).items()) for booking in account.jobs]
+
+
+def find_job_booking(lease: str, state: State) -> JobBooking | None:
+    return next((booking for booking in list_job_bookings(state) if booking.use.name == lease), None)
 
 
 def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:

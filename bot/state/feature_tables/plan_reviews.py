@@ -49,6 +49,7 @@ class PlanReview:
     total: Usage = Usage()
     """What all reviews of the plan have used."""
     ended: Instant = Instant(0)
+    """When it has ended. That stays 0 if its runner was lost, so that another one may begin at once."""
 
 
 PLAN_REVIEWS = FeatureTable("plan-reviews", IssueId, PlanReview)

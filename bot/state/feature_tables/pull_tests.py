@@ -50,6 +50,10 @@ class CommitResult:
     unchecked_commands: tuple[UncheckedCommand, ...] = ()
     commands_digest: str = ""
     """The digest of the commands that ran. An older runner reports none."""
+    has_wrapper: bool | None = None
+    """Whether they ran in a wrapper. An older runner does not say."""
+    is_remote: bool = False
+    """Whether the runner had only an agent's token."""
 
 
 @dataclass(frozen=True, slots=True)

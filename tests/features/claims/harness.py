@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from bot.api.arguments import Arguments, JsonObject, NameArguments
+from bot.api.at_leader import LeaderHandlers
 from bot.api.calls import Calls, OperationRunner
 from bot.api.mcp_request import dump_compact_json
 from bot.api.operation import HandlerParts, Operation, Tool
@@ -18,6 +19,7 @@ from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.preflight.tools.service import PreflightService
+from bot.features.runs.released.handlers import ReleasedJobHandlers
 from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions
@@ -71,10 +73,13 @@ class AgentServices:
             self._following = asyncio.create_task(self.sessions.documents.sync_with_log())
         self.calls = calls = Calls(replica, ports, salt)
         self.claims = ClaimTools(calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history))
-        self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup())
+        leader = LeaderHandlers(ReplicaGroup(), access, ports)
+        self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup(), leader)
         self.staffing = StaffingService(WorkerRoster(calls, access), TeamPlanner())
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
-        parts = HandlerParts([calls, self.claims, self.runs, self.staffing, sessions])
+        parts = HandlerParts(
+            [calls, self.claims, self.runs, ReleasedJobHandlers(self.runs, leader), self.staffing, sessions]
+        )
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )

@@ -12,9 +12,9 @@ from bot.features.merging.tested_texts import describe_failures
 from bot.features.merging.testers import has_vouched_for
 from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportedFiles, ReportMergeTest
+from bot.features.runs.merge_test_arguments import ReportedFiles, ReportMergeTest
 from bot.features.runs.pin_arguments import PassedTests
+from bot.features.runs.released.arguments import ListChores, OfferMergeTests
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip

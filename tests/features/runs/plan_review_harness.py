@@ -3,8 +3,8 @@
 from itertools import count
 
 from bot.features.runs import arguments as runs
-from bot.features.runs.plan_review.arguments import ReportPlanReview, TakePlanReview
 from bot.features.runs.plan_review.report import describe_plan_review
+from bot.features.runs.released.arguments import ReportPlanReview, TakePlanReview
 from bot.record.proof import ModelReview, ReviewFinding
 from bot.vocabulary import Language
 from tests.features.awareness.needs_harness import view

@@ -1,7 +1,7 @@
 """Plays the calls with which a runner books the reviews of an issue."""
 
 from bot.features.runs.arguments import ProfileLimits
-from bot.features.runs.reading_arguments import BeginReview, ReportReview
+from bot.features.runs.reviews.arguments import BeginReview, ReportReview
 from tests.features.runs.run_harness import PROFILE
 
 

@@ -5,8 +5,8 @@ import pytest
 from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs.arguments import Enroll
-from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.drop_arguments import DropIssue, ReportRevert
+from bot.features.runs.released.arguments import ListChores
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience

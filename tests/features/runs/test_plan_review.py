@@ -79,7 +79,7 @@ def test_run_that_was_done_without_a_reviewer_gets_no_review():
     assert harness.describe() is None
 
 
-def test_review_of_a_lost_runner_is_charged_and_not_repeated_at_once():
+def test_review_of_a_lost_runner_is_charged_and_goes_to_the_next():
     harness = PlanHarness()
     harness.do_issue()
     harness.limit(dollars=2)
@@ -88,9 +88,10 @@ def test_review_of_a_lost_runner_is_charged_and_not_repeated_at_once():
 
     harness.wait(5 * MINUTE)
 
-    assert harness.take() is None
     report = harness.describe()
     assert (report.status, report.seconds, report.dollars) == ("not-reviewed", 150, 2)
+    assert not harness.report()
+    assert harness.take()
 
 
 def test_failed_review_is_tried_again_later_but_only_twice():

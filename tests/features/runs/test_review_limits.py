@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.runs import arguments as runs
-from bot.features.runs.reading_arguments import BeginReview
+from bot.features.runs.reviews.arguments import BeginReview
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import CrewFault
 from tests.features.claims.harness import MINUTE, build_grant

@@ -13,8 +13,9 @@ import pytest
 from bot.cli.agents.repository_commands.base_results import fetch_default_branch
 from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import SET, TAKE_READING
-from bot.features.runs.reading_arguments import TakeReading
+from bot.features.runs.operations import SET
+from bot.features.runs.released.arguments import TakeReading
+from bot.features.runs.released.operations import TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.runner.jobs.command_finder.job import find_commands
 from tests.end_to_end.process import ecos, spawn_ecos
@@ -80,11 +81,11 @@ async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_li
     assert "WRAPPED=yes" in variables
     assert "ECOS_TOKEN" not in variables
     assert TOKEN not in variables
-    assert (planner.account.today.attempts, planner.account.reading, planner.board.readings) == (1, None, [])
+    assert (planner.account.today.attempts, planner.account.jobs) == (1, ())
     assert planner.account.today.time > 0
     with pytest.raises(UserMistake, match="has reached a daily limit"):
         await finder.find()
-    assert (len(planner.prompts), planner.board.readings) == (2, [])
+    assert len(planner.prompts) == 2
 
 
 @pytest.mark.guard

@@ -7,14 +7,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.runs.chore_arguments import ListChores
 from bot.features.runs.drop_arguments import DropIssue
-from bot.features.runs.operations import CHORES, DROP
+from bot.features.runs.operations import DROP
 from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
 from bot.record.proof import SuiteCounts
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.jobs.chores import ChoreWatcher
 from tests.runner.earlier_tests.harness import (
     ISSUE,
     UNITTEST,
@@ -122,8 +120,7 @@ async def test_tests_of_a_dropped_issue_are_not_missed(machine):
     )
     await machine.parts.bot.call(DROP, DropIssue(ISSUE, confirm=True))
     await machine.lab.stage.rest()
-    [revert] = (await machine.parts.bot.call(CHORES, ListChores())).reverts
-    await ChoreWatcher().try_chore(machine.parts, revert)
+    await machine.do_jobs("revert")
 
     agent = script_agent(write_project(price=1, tax=2, tip=4))
     assert await machine.run_once(agent, UNITTEST) == ["pull-request"]

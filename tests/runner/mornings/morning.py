@@ -16,8 +16,9 @@ from random import Random
 from bot.errors import Outage
 from bot.features.merging.write import MergePull
 from bot.features.runs import arguments as runs
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES, TOGETHER
+from bot.features.runs.operations import TOGETHER
+from bot.features.runs.released.arguments import ListChores
+from bot.features.runs.released.operations import CHORES
 from bot.lab.demo.polling import PACE, PollAs
 from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant
@@ -277,7 +278,9 @@ class Morning:
     async def _has_chores(self):
         chores = await self._machine.parts.bot.call_with_retry(CHORES, ListChores())
         # A renewed verdict stays listed until the bot has read it, for which the clock must move.
-        return any(chore not in chores.verdicts for chore in chores.list_all())
+        return bool(
+            chores.reverts or chores.pins or chores.merge_tests or self._lab.stage.run.bot.calls.ports.job_board.leases
+        )
 
     def _print_comments(self):
         store = self._hosting.store

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.runner import slots
+from bot.runner.jobs import loop
 from tests.runner.mornings.morning import Morning
 from tests.runner.sweep.network import shorten_pauses
 
@@ -15,5 +15,5 @@ pytestmark = pytest.mark.anyio
 @pytest.mark.parametrize("seed", range(100), ids="seed-{}".format)
 async def test_what_passed_still_passes_after_each_merge_and_only_wanted_work_arrives(tmp_path, monkeypatch, seed):
     shorten_pauses(monkeypatch)
-    monkeypatch.setattr(slots, "CHORE_POLL_SECONDS", 0.7)
+    monkeypatch.setattr(loop, "POLL_INTERVAL_SECONDS", 0.7)
     await Morning(seed).play(tmp_path)

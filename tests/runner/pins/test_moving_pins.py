@@ -1,15 +1,16 @@
 """Once a library is merged, the pull request that pins it must pass without the stand-in before it is merged."""
 
+import asyncio
 import json
 
 import pytest
 
-from bot.cli.agents.local_chores import LocalChores
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import NamedRelease
-from bot.features.runs.chore_arguments import ListChores
-from bot.features.runs.operations import CHORES, REPORT_PINS
 from bot.features.runs.pin_arguments import PassedTests, PinTarget, ReportPins
+from bot.features.runs.released.arguments import ListChores
+from bot.features.runs.released.operations import CHORES, REPORT_PINS
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
@@ -373,8 +374,8 @@ async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(releas
     write_files(tmp_path, {"ecos/profiles.yml": json.dumps({PROFILE: profile})})
     told = []
 
-    jobs = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
-    await LocalChores(environment, told.append).try_due(jobs)
+    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
+    await asyncio.to_thread(LocalJobs(environment, told.append, only=[job.pull_request]).do_due_jobs)
 
     assert told == []
     assert plan.list_app_subjects() == ["Show the half"]

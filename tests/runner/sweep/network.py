@@ -15,10 +15,10 @@ from bot.errors import Outage
 from bot.lab.runs.lab import TOKEN
 from bot.lab.sandbox.faults import ErrorStatus, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.routes import route_of
+from bot.orchestrator.jobs import board
 from bot.runner.git import clone
 from bot.runner.github import sender as github
 from bot.runner.github import unclear_writes
-from bot.runner.jobs import chores
 from bot.runner.publishing import joint_description
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
@@ -50,7 +50,7 @@ def shorten_pauses(monkeypatch):
         monkeypatch.setattr(module, "READ_PAUSES_SECONDS", (0,) * len(module.READ_PAUSES_SECONDS))
     monkeypatch.setattr(unclear_writes, "SETTLE_PAUSES_SECONDS", (0, 1.5 * LATE_SECONDS))
     monkeypatch.setattr(joint_description, "SECTION_WAITS_SECONDS", (0,))
-    monkeypatch.setattr(chores, "MAX_PAUSE_SECONDS", 1)
+    monkeypatch.setattr(board, "MAX_PAUSE", 1_000)
 
 
 @dataclass

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from bot.cli.agents.local_readings import open_reading_parts
+from bot.cli.agents.local_jobs import open_reading_parts
 from bot.cli.agents.repository_commands.base_results import (
     fetch_default_branch,
     has_base_commands,

@@ -331,6 +331,13 @@ class AgentRow(Struct, frozen=True):
     ] = None
     confirmed: bool = False
     has_token: bool = False
+    jobs: Annotated[
+        bool,
+        CommandLineOption(
+            "Let a runner with this token take every job in the agent's repositories: also planning, the preflight, "
+            "and tests, pins and reverts of the work of others."
+        ),
+    ] = False
 
 
 class AddAgentResult(Struct, frozen=True):

@@ -33,16 +33,16 @@ class AgentRegistry:
         """Register an agent and create its token. An agent that already exists without a token only gets a token."""
         name = row.name
         agent = find_agent_by_name(row.name, self.access.state())
-        if agent is not None and row != AgentRow(name):
+        if agent is not None and row != AgentRow(name, jobs=row.jobs):
             raise UserMistake(f"the agent {name} exists: leave out the options for a token, or revoke it")
         if self.tokens.find_by_name(name):
             raise UserMistake(f"{name} has a token: for a new one, first `ecos token revoke {name}`")
         new_agent = agent or await self._build_agent(row)
         # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
-        token = await self.tokens.add(ApiTokenGrant(name, agent=True))
+        token = await self.tokens.add(ApiTokenGrant(name, agent=True, takes_all_jobs=row.jobs))
         if agent is None:
             await self.calls.submit_and_await_decision(AgentChanged(name, new_agent))
-        return AddAgentResult(token, self._build_agent_row(new_agent, {name}))
+        return AddAgentResult(token, self._build_agent_row(new_agent))
 
     async def _build_agent(self, row: AgentRow) -> Agent:
         """Validate the options of a new agent, and return the agent. Raises UserMistake."""
@@ -64,12 +64,11 @@ class AgentRegistry:
         return Agent(row.name, tuple(names), user.login if user else None, row.bot)
 
     async def list_agents(self, _: Caller, __: Nothing) -> list[AgentRow]:
-        names_with_token = {grant.name for grant in self.tokens.list_grants() if grant.agent}
-        return [self._build_agent_row(agent, names_with_token) for agent in list_all_agents(self.access.state())]
+        return [self._build_agent_row(agent) for agent in list_all_agents(self.access.state())]
 
     async def revoke_agent(self, _: Caller, named: NameArguments) -> str:
         name = named.name
-        if ApiTokenGrant(name, agent=True) in self.tokens.list_grants():
+        if self._find_grant(name):
             await self.tokens.revoke(name)
         elif find_agent_by_name(name, self.access.state()) is None:
             raise UserMistake(f"there is no agent {quote_for_error(name)}; `ecos agent list` shows them")
@@ -78,7 +77,11 @@ class AgentRegistry:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
         return f"{name} is revoked, and its claims end."
 
-    def _build_agent_row(self, agent: Agent, names_with_token: set[str]) -> AgentRow:
+    def _find_grant(self, name: str) -> ApiTokenGrant | None:
+        return next((grant for grant in self.tokens.list_grants() if grant.agent and grant.name == name), None)
+
+    def _build_agent_row(self, agent: Agent) -> AgentRow:
+        grant = self._find_grant(agent.name)
         confirmed = agent.user is None or find_consenting_user(agent, self.access.state()) is not None
         repo_names = tuple(map(str, agent.repositories))
         return AgentRow(
@@ -87,5 +90,6 @@ class AgentRegistry:
             user=agent.user,
             bot=agent.bot,
             confirmed=confirmed,
-            has_token=agent.name in names_with_token,
+            has_token=grant is not None,
+            jobs=grant is not None and grant.takes_all_jobs,
         )

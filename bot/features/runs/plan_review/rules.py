@@ -1,17 +1,15 @@
-"""Decides whether the review of a plan begins, what it may use, and what it is charged. Pure."""
+"""Decides whether the review of a plan begins, and records how it has ended. Pure."""
 
 from collections.abc import Iterator
 
+from bot.features.runs.jobs.booking import JobBooked, JobCharged, JobUseCalled, allot_use, decide_job_use
 from bot.features.runs.limits import build_budget
 from bot.features.runs.plan_review.facts import (
-    PlanReviewBooked,
     PlanReviewCalled,
     PlanReviewChanged,
-    PlanReviewCharged,
     PlanReviewReported,
 )
-from bot.features.runs.readings.facts import MAX_READING_TIME
-from bot.features.runs.readings.review_rules import build_review_charge, record_reviewer_limits
+from bot.features.runs.reviews.rules import record_reviewer_limits
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -20,18 +18,16 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import (
-    PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
-    PlanReviewBooking,
-    ReviewBooking,
-    Run,
+    JobBooking,
     Usage,
-    get_profile_account,
+    find_job_booking,
+    list_job_bookings,
 )
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.vocabulary import Duration, Instant
+from bot.vocabulary import Duration, Instant, IssueId
 
 MAX_REVIEWS_PER_RUN = 3
 """How often the same pull requests are reviewed as a whole, however often they change."""
@@ -40,21 +36,18 @@ RETRY_DELAY = Duration(10 * 60_000)
 
 
 def decide_plan_review(inbound: Inbound, situation: Situation) -> Decision:
-    """Begin the review of a plan, or record its use and its result."""
+    """Begin the review of a plan, or record its result. This must run before the rule that charges its job."""
+    state = situation.known
     match inbound:
         case PlanReviewCalled():
-            facts = decide_start(inbound, situation.known, situation.now)
+            facts = decide_start(inbound, state, situation.now)
         case PlanReviewReported():
-            facts = _decide_report(inbound, situation.known, situation.now)
+            facts = _decide_result(inbound, state, situation.now)
+        case JobUseCalled(has_ended=True):
+            return Decision(_decide_end(inbound, state, situation.now))
         case _:
             return EMPTY_DECISION
     return Decision((*facts, TerminalCommandAnswered(())))
-
-
-def list_bookings(state: State) -> list[PlanReviewBooking]:
-    """List the reviews of plans that run now."""
-    accounts = sorted(PROFILE_ACCOUNTS.of(state).items())
-    return [account.plan_review for _, account in accounts if account.plan_review]
 
 
 def count_begun_reviews(earlier: PlanReview | None, heads: PullHeads) -> int:
@@ -80,7 +73,8 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     earlier = PLAN_REVIEWS.of(state).get(call.item)
     review = replace(call.review, total=earlier.total if earlier else Usage())
     budget = build_budget(review.profile, state, now, call.declared)
-    if call.item not in state.items or budget.account.plan_review or not may_review_follow(earlier, review.heads, now):
+    is_reviewing = any(job.reviewed_plan for job in budget.account.jobs)
+    if call.item not in state.items or is_reviewing or not may_review_follow(earlier, review.heads, now):
         return ()
     begun_count = count_begun_reviews(earlier, review.heads)
     is_paused = budget.pause is not None and budget.pause.only is None
@@ -90,40 +84,44 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
         review = replace(review, name="")
         # Outdated findings say more than the reason why there are no new ones.
         return () if begun_count or review == earlier else (PlanReviewChanged(call.item, review),)
-    most_time, most_cost = budget.compute_allowance(Run(now))
-    booking = ReviewBooking(
-        name=review.name,
-        profile=review.profile,
-        seen=now,
-        most_time=MAX_READING_TIME if most_time is None else min(most_time, MAX_READING_TIME),
-        most_cost=most_cost,
-    )
     return (
         *record_reviewer_limits(call.author, review.profile, call.declared, state),
         PlanReviewChanged(call.item, replace(review, number=begun_count + 1)),
-        PlanReviewBooked(PlanReviewBooking(call.item, call.author, booking)),
+        JobBooked(JobBooking(allot_use(review.name, budget), call.item, call.author)),
     )
 
 
-def _decide_report(call: PlanReviewReported, state: State, now: Instant) -> tuple[Fact, ...]:
-    booking = get_profile_account(call.profile, state).plan_review
-    if booking is None or booking.review.name != call.name:
+def _find_booked_review(lease: str, state: State) -> tuple[IssueId, PlanReview] | None:
+    booking = find_job_booking(lease, state)
+    plan = booking.reviewed_plan if booking else None
+    review = PLAN_REVIEWS.of(state).get(plan) if plan else None
+    return (plan, review) if plan and review else None
+
+
+def _decide_result(call: PlanReviewReported, state: State, now: Instant) -> tuple[Fact, ...]:
+    if (booked := _find_booked_review(call.name, state)) is None:
         return ()
-    use = replace(booking.review, seen=now, time=max(call.time, booking.review.time), cost=call.cost)
-    if call.stage is PlanReviewStage.RUNNING:
-        return (PlanReviewBooked(replace(booking, review=use)),)
-    charged = PlanReviewCharged(booking.plan, build_review_charge(use))
-    if (review := PLAN_REVIEWS.of(state).get(booking.plan)) is None:
-        return (charged,)
-    review = replace(
-        review, stage=call.stage, ended=now, findings=call.findings, total=review.total + charged.charge.usage
-    )
-    return charged, PlanReviewChanged(booking.plan, review)
+    plan, review = booked
+    if review.stage is not PlanReviewStage.RUNNING:
+        return ()
+    return (PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now, findings=call.findings)),)
+
+
+def _decide_end(call: JobUseCalled, state: State, now: Instant) -> tuple[Fact, ...]:
+    """Add the charge to the plan's total. A review without a result has failed."""
+    booked = _find_booked_review(call.token, state)
+    charged = decide_job_use(call, state, now)
+    if booked is None or not isinstance(charged, JobCharged):
+        return ()
+    plan, review = booked
+    if review.stage is PlanReviewStage.RUNNING:
+        review = replace(review, stage=PlanReviewStage.FAILED, ended=Instant(0) if call.is_lost else now)
+    return (PlanReviewChanged(plan, replace(review, total=review.total + charged.usage)),)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
-    if isinstance(inbound, PlanReviewCalled | PlanReviewReported):
-        plans = (booking.plan for booking in list_bookings(state))
+    if isinstance(inbound, PlanReviewCalled | PlanReviewReported | JobUseCalled):
+        plans = filter(None, (booking.reviewed_plan for booking in list_job_bookings(state)))
         yield from map(make_item_key, (PROFILES_PLACEHOLDER_ITEM, inbound.item, *plans))
 
 

@@ -1,1 +1,1 @@
-"""Has what the reviews of issues and of plans share."""
+"""Books the reviews of attempts, and has what they share with the reviews of plans."""

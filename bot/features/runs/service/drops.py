@@ -1,21 +1,18 @@
-"""Drops an issue for the terminal, lists the reverts for runners, and takes their reports."""
+"""Drops an issue for the terminal, and says how far that is."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.runs import drop_arguments as types
 from bot.features.runs.drops.effects import fetch_drop_effects
-from bot.features.runs.drops.facts import DropCalled, DropRefusal, RevertCalled
+from bot.features.runs.drops.facts import DropCalled, DropRefusal
 from bot.features.runs.drops.texts import describe_effects
-from bot.features.runs.service.pins import build_commit_result
-from bot.features.runs.service.questions import get_item_language
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
-from bot.state.feature_tables.joint_runs import has_state, list_pull_members
+from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import list_repair_causes
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -84,64 +81,3 @@ def _name_stage(issue: IssueId, drop: IssueDrop, state: State) -> str:
     if drop.stage is DropStage.OUT or is_drop_pending(drop, state):
         return drop.stage.value
     return "merged" if drop.pull and has_state(drop.pull, ItemState.MERGED, state) else "out"
-
-
-def list_revert_jobs(caller: Caller, profile: str) -> Iterator[types.RevertJob]:
-    """Yield the next revert of each pull request, for the runners of ``profile``, or for all if that is empty."""
-    state = caller.state
-    listed_pulls = set[IssueId]()
-    # A revert that keeps failing must not hold up the others.
-    drops = sorted(DROPS.of(state).items(), key=lambda row: (row[1].stage is not DropStage.DUE, row[0]))
-    for issue, drop in drops:
-        pull = drop.pull
-        if pull is None or pull in listed_pulls or not _may_revert(caller, profile, issue):
-            continue
-        has_conflict = drop.stage is DropStage.CONFLICT and state.head_commits.get(pull) == drop.head
-        if has_conflict and list_repair_causes(pull, state):  # It is an agent's turn.
-            continue
-        listed_pulls.add(pull)
-        repository = state.repositories[pull.repo].snapshot.name
-        yield types.RevertJob(
-            pull_request=f"{repository}#{pull.number}",
-            repository=str(repository),
-            number=pull.number,
-            profile=drop.profile,
-            issue=issue.number,
-            language=get_item_language(caller, pull).value,
-            joined_issues=tuple(member.number for member in list_pull_members(pull, state)),
-            read_head=get_branch_reading(pull, state).head,
-            asked_at=drop.at,
-        )
-
-
-def _may_revert(caller: Caller, profile: str, issue: IssueId) -> bool:
-    """Return whether the revert of ``issue`` is pending, and is the caller's to do."""
-    drop = DROPS.of(caller.state).get(issue)
-    if drop is None or not is_drop_pending(drop, caller.state):
-        return False
-    # An open issue without work would go back to an agent.
-    is_closed = has_state(issue, ItemState.CLOSED, caller.state)
-    return is_closed and profile in ("", drop.profile) and issue.repo in caller.works
-
-
-async def record_revert(calls: Calls, caller: Caller, report: types.ReportRevert) -> bool:
-    """Record the outcome of a revert, and return whether it is news. Raises UserMistake."""
-    issue = caller.resolve_item(report.item)
-    if not _may_revert(caller, caller.holder.agent, issue):
-        return False
-    is_empty = report.outcome == "empty"
-    stage = DropStage.OUT if is_empty else DropStage(report.outcome)
-    drop = DROPS.of(caller.state)[issue]
-    if (drop.stage, drop.head) == (stage, report.head):
-        return False
-    result, texts = build_commit_result(calls, caller, issue, report.passed)
-    call = RevertCalled(
-        item=issue,
-        stage=stage,
-        head=report.head,
-        is_empty=is_empty,
-        result=result,
-        needs_repair=report.needs_repair,
-    )
-    await calls.submit_and_await_decision(call, *texts)
-    return True

@@ -5,10 +5,10 @@ from contextlib import suppress
 from dataclasses import replace as replace_fields
 from functools import partial
 
-from bot.api.caller import Caller, build_caller
+from bot.api.at_leader import LeaderHandlers
+from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
-from bot.config.values import quote_for_error
 from bot.errors import Outage, RequestParked, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Context
@@ -18,28 +18,31 @@ from bot.features.runs import drop_arguments as drop_types
 from bot.features.runs import pin_arguments, rules
 from bot.features.runs.arguments import HOLD_REASON_TEXTS
 from bot.features.runs.branches import is_runner_branch
-from bot.features.runs.chore_arguments import Chores, ListChores
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
+from bot.features.runs.jobs.arguments import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.features.runs.limits import build_budget
-from bot.features.runs.merge_test_arguments import OfferMergeTests, ReportMergeTest
 from bot.features.runs.pin_arguments import PassedTests
 from bot.features.runs.pin_facts import PushAnnounced
-from bot.features.runs.plan_review.arguments import PlanReviewOffer, ReportPlanReview, TakePlanReview
 from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
-from bot.features.runs.service import drops, listing, merge_tests, pins, requesting, reviews
-from bot.features.runs.service.chores import list_chores
+from bot.features.runs.reviews.arguments import BeginReview, ReportReview, ReviewAllowance
+from bot.features.runs.service import drops, listing, requesting, reviews
+from bot.features.runs.service.agent_callers import (
+    build_agent_caller,
+    build_agent_caller_for_dry_run,
+    require_registered_profile,
+    validate_profile_name,
+)
+from bot.features.runs.service.commit_results import build_commit_result
 from bot.features.runs.service.deliveries import build_delivery
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
     find_interruption,
     find_stop_for_pending_merge,
 )
+from bot.features.runs.service.jobs.leasing import JobService
 from bot.features.runs.service.known_runners import TIME_TO_CONNECT
-from bot.features.runs.service.plan_reviews import PlanReviewService
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.questions import build_question_texts
-from bot.features.runs.service.readings import ReadingService
 from bot.features.runs.service.reports import Report, ReportStore
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.runs.service.starting import AttemptStarter
@@ -53,7 +56,7 @@ from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding, ApiTokenGrant
-from bot.record.policy import AGENT_NAME_PATTERN, Agent
+from bot.record.policy import Agent
 from bot.record.text import Text
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
@@ -65,7 +68,7 @@ from bot.state.feature_tables.attempts import (
     find_booking,
     find_intervention_reason,
 )
-from bot.state.feature_tables.claims import ClaimHolder, find_closing_pull
+from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RunRequest
@@ -80,15 +83,18 @@ COST_STEPS_PER_ALLOWANCE = 20
 class RunService:
     """The handlers of the ``runs.*`` operations, with which runners get work and report on their attempts."""
 
-    def __init__(self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup) -> None:
+    def __init__(
+        self, calls: Calls, tools: ClaimTools, tokens: GrantIndex, group: ReplicaGroup, leader: LeaderHandlers
+    ) -> None:
         self._calls = calls
         self._starter = AttemptStarter(calls, tools.backlog, tokens)
         self._runner_calls = self._starter.runner_calls
         self._build_issue_context = tools.get_issue_context
         self._stale_work = tools.backlog.stale_work
         self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
-        self.readings = ReadingService(calls)
-        self._plan_reviews = PlanReviewService(calls, self._runner_calls)
+        self.jobs = JobService(calls, self._runner_calls)
+        self._take_job_at_leader = leader.wrap("runs.take_job", TakeJob, TakeResult, self.jobs.take_job)
+        self.report_job = leader.wrap("runs.report_job", ReportJob, ReportResult, self.jobs.report_job)
         self.reports = ReportStore()
         self._broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
@@ -114,13 +120,9 @@ class RunService:
     async def follow_drop(self, caller: Caller, params: drop_types.FollowDrop) -> drop_types.DropProgress:
         return drops.describe_progress(caller, params)
 
-    async def record_revert(self, caller: Caller, params: drop_types.ReportRevert) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
-        return await drops.record_revert(self._calls, caller, params)
-
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
-        if find_agent_by_name(_validate_profile_name(params.profile), caller.state) is None:
+        if find_agent_by_name(validate_profile_name(params.profile), caller.state) is None:
             await self._calls.submit_and_await_decision(AgentChanged(params.profile, Agent(params.profile)))
         return params.profile
 
@@ -161,7 +163,7 @@ class RunService:
         call this.
         """
         item = caller.resolve_item(params.item)
-        request = RunRequest(DASHBOARD_OPERATOR, params.profile and _require_registered_profile(caller, params.profile))
+        request = RunRequest(DASHBOARD_OPERATOR, params.profile and require_registered_profile(caller, params.profile))
         await requesting.request_run(self._calls, caller, item, request, params.approved)
         return str(caller.format_item_name(item))
 
@@ -175,14 +177,14 @@ class RunService:
 
     async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
         """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
-        slot = await _build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
+        slot = await build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
         return await self._starter.wait_for_job(slot, params)
 
     async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
         """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
         is started.
         """
-        caller = await _build_agent_caller_for_dry_run(caller, params.profile)
+        caller = await build_agent_caller_for_dry_run(caller, params.profile)
         await self._stale_work.wait_until_fresh(partial(self._starter.find_staleness, caller, params))
         preview = await self._starter.preview_jobs(caller, params)
         contexts = [
@@ -200,55 +202,35 @@ class RunService:
         return listing.build_listing(caller, params, self._starter.known_runners, can_go_on)
 
     async def list_sibling_repositories(self, caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
-        return await list_siblings(await _build_agent_caller_for_dry_run(caller, params.profile), params)
+        return await list_siblings(await build_agent_caller_for_dry_run(caller, params.profile), params)
 
     async def list_private_dependencies(
         self, caller: Caller, params: pin_arguments.ListPrivateDependencies
     ) -> tuple[pin_arguments.PrivateDependency, ...]:
-        return await list_private_dependencies(await _build_agent_caller_for_dry_run(caller, params.profile), params)
+        return await list_private_dependencies(await build_agent_caller_for_dry_run(caller, params.profile), params)
 
-    async def list_chores(self, caller: Caller, params: ListChores) -> Chores:
-        if caller.grant == OPERATOR_GRANT and not params.profile:
-            return list_chores(caller, "")
-        caller = await _build_agent_caller(caller, params.profile)
-        # A runner makes this call also while it tests a base, and so asks for no work.
-        self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
-        return list_chores(caller, caller.holder.agent)
+    async def take_job(self, caller: Caller, params: TakeJob) -> TakeResult:
+        # A runner makes this call also while it tests a base, and so asks for no attempt.
+        for profile in params.profiles:
+            self.note_sign_of_life(caller, profile.name, params.runner)
+        return await self._take_job_at_leader(caller, params)
 
-    async def record_pin_report(self, caller: Caller, params: pin_arguments.ReportPins) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
-        return await pins.record_pin_report(self._calls, caller, params)
-
-    async def record_merge_test_offer(self, caller: Caller, params: OfferMergeTests) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
-        return await merge_tests.record_offer(self._calls, caller, params)
-
-    async def record_merge_test(self, caller: Caller, params: ReportMergeTest) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
-        return await merge_tests.record_merge_test(self._calls, caller, params)
+    def note_sign_of_life(self, caller: Caller, profile: str, runner: str | None = None) -> None:
+        agent = profile if caller.grant == OPERATOR_GRANT else caller.grant.name
+        self._starter.known_runners.note_sign_of_life(agent, runner, caller.ports.now())
 
     async def begin_review(self, caller: Caller, params: BeginReview) -> ReviewAllowance:
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         if caller.for_terminal:  # So that the operator can pause and limit a reviewer without a runner.
             await self.enroll_profile(caller, types.Enroll(params.reviewer))
         return await reviews.begin_review(self._runner_calls, caller, params)
 
     async def record_review_use(self, caller: Caller, params: ReportReview) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         return await reviews.record_review_use(self._runner_calls, caller, params)
 
-    async def take_plan_review(self, caller: Caller, params: TakePlanReview) -> PlanReviewOffer:
-        caller = await _build_agent_caller(caller, params.profile)
-        _validate_profile_name(params.reviewer)
-        return await self._plan_reviews.take_review(caller, params)
-
-    async def record_plan_review(self, caller: Caller, params: ReportPlanReview) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
-        self._starter.known_runners.note_sign_of_life(caller.holder.agent, None, caller.ports.now())
-        return await self._plan_reviews.record_report(caller, params)
-
     async def append_transcript(self, caller: Caller, params: types.AppendTranscript) -> bool:
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         store = self.reports.transcripts
         return store is not None and receive_chunk(store, caller, params)
 
@@ -256,7 +238,7 @@ class RunService:
         """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it
         must stop.
         """
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         token = Index(params.token)
         profile = caller.holder.agent
         time = round(params.seconds * 1000)
@@ -315,7 +297,7 @@ class RunService:
 
     async def _record_announced_push(self, caller: Caller, issue: IssueId, passed: PassedTests) -> None:
         """Record the result of a commit before its runner pushes it. Raises Outage."""
-        result, texts = pins.build_commit_result(self._calls, caller, issue, passed)
+        result, texts = build_commit_result(self._calls, caller, issue, passed)
         if result and UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
             await self._runner_calls.submit(PushAnnounced(issue, result), *texts)
 
@@ -326,7 +308,7 @@ class RunService:
         delivery, texts = build_delivery(
             self._calls, caller, booking, work, pull=booking.item, broke_off=params.broke_off
         )
-        result, result_texts = pins.build_commit_result(self._calls, caller, booking.item, params.passed)
+        result, result_texts = build_commit_result(self._calls, caller, booking.item, params.passed)
         call = PushCalled(booking.item, caller.holder.agent, booking.token, delivery, result)
         await self._runner_calls.submit(call, *texts, *result_texts)
 
@@ -354,7 +336,7 @@ class RunService:
         """Record the end of an attempt, and tell the runner whether the issue is in review, released or left
         to a person.
         """
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         ending = params.ending
         if (ending is AgentAttemptEnding.PULL_REQUEST) and params.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
@@ -367,7 +349,7 @@ class RunService:
         if ending not in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
             stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(caller, booking)
             ending = stop[0] if stop else ending
-        result, result_texts = pins.build_commit_result(self._calls, caller, item, params.passed)
+        result, result_texts = build_commit_result(self._calls, caller, item, params.passed)
         call = EndCalled(
             item=item,
             profile=profile,
@@ -434,7 +416,7 @@ class RunService:
         """Record whether the base branch of a repository in backoff passed, and return whether the backoff
         still applies.
         """
-        caller = await _build_agent_caller(caller, params.profile)
+        caller = await build_agent_caller(caller, params.profile)
         repo = await caller.access.resolve_repository(caller.grant, params.repository)
         failure = AgentAttemptEnding(params.failure) if params.failure else None
         await self._runner_calls.submit(BaseCalled(caller.holder.agent, params.runner, repo, failure))
@@ -459,7 +441,7 @@ class RunService:
     async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""
         by_agent = caller.grant != OPERATOR_GRANT
-        profile = caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
+        profile = caller.holder.agent if by_agent else require_registered_profile(caller, params.profile)
         call = LimitsCalled(profile, convert_limits_to_settings(params.limits), params.unset, params.paused, by_agent)
         if not rules.decide_limits_change(call, caller.state, caller.ports.now()):
             raise UserMistake(
@@ -480,41 +462,6 @@ def _find_attempts_by_token(caller: Caller, tokens: tuple[int, ...]) -> tuple[tu
         if attempt.token in tokens and attempt.profile == caller.holder.agent
     )
     return tuple(sorted(attempts))
-
-
-def _validate_profile_name(profile: str) -> str:
-    if not AGENT_NAME_PATTERN.fullmatch(profile):
-        raise UserMistake(
-            f"{quote_for_error(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
-        )
-    return profile
-
-
-def _require_registered_profile(caller: Caller, profile: str) -> str:
-    if find_agent_by_name(profile, caller.state) is None:
-        raise UserMistake(f"there is no agent {quote_for_error(profile)}; `ecos run --agent NAME` adds one")
-    return profile
-
-
-async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> Caller:
-    """Return a caller with the rights of the profile's agent, in the given slot.
-
-    The terminal also acts as the profile's agent, so that the rules for agents apply to it.
-    """
-    is_terminal = caller.grant == OPERATOR_GRANT
-    name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
-    agent = await build_caller(ApiTokenGrant(name, agent=True, instance=slot), caller.access, caller.ports)
-    return replace_fields(agent, for_terminal=is_terminal)
-
-
-async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Caller:
-    """Return a caller like ``_build_agent_caller`` does, but also accept a profile that is not registered.
-
-    This is for the operations that a dry run calls too, since a dry run does not register its profile.
-    """
-    if caller.grant == OPERATOR_GRANT and find_agent_by_name(profile, caller.state) is None:
-        return replace_fields(caller, holder=ClaimHolder(_validate_profile_name(profile)), for_terminal=True)
-    return await _build_agent_caller(caller, profile)
 
 
 def _build_issue_scoped_caller(caller: Caller, job: types.RunnerJob) -> Caller:

@@ -79,7 +79,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         name=name,
         limits=convert_settings_to_limits(budget.limits),
         running=len(running),
-        is_planning=budget.account.reading is not None,
+        is_planning=any(job.reviewed_plan is None for job in budget.account.jobs),
         paused=str(pause.cause or "paused") if pause else None,
         paused_until=format_timestamp(pause.until) if pause and pause.until else None,
         attempts=today.attempts + len(running),

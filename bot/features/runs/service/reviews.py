@@ -2,10 +2,9 @@
 
 from bot.api.caller import Caller
 from bot.features.runs.limits import build_budget
-from bot.features.runs.reading_arguments import BeginReview, ReportReview, ReviewAllowance
-from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUseCalled
-from bot.features.runs.readings.review_rules import ReviewRefusal, book_review
-from bot.features.runs.service.readings import is_worth_logging
+from bot.features.runs.reviews.arguments import BeginReview, ReportReview, ReviewAllowance
+from bot.features.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
+from bot.features.runs.reviews.rules import ReviewRefusal, book_review, is_worth_logging
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.record.draft import CrewFault
@@ -73,7 +72,7 @@ async def record_review_use(calls: RunnerCalls, caller: Caller, params: ReportRe
         cost=convert_dollars_to_cost(params.dollars),
         has_ended=params.is_last,
     )
-    if is_worth_logging(call, booking.review):
+    if call.has_ended or is_worth_logging(call.time, call.cost, booking.review):
         await calls.submit(call)
     budget = build_budget(booking.review.profile, caller.state, caller.ports.now())
     is_paused_by_person = budget.pause == ProfilePause()

@@ -3,10 +3,11 @@
 from bot.api.calls import Calls
 from bot.errors import Outage, RequestParked
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
+from bot.features.runs.jobs.booking import JobStartCalled, JobUseCalled
 from bot.features.runs.pin_facts import PushAnnounced
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.push_facts import PushCalled
-from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUseCalled
+from bot.features.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
 from bot.vocabulary import IssueId, RepoId
@@ -20,6 +21,8 @@ RunnerCall = (
     | PushCalled
     | ReviewStartCalled
     | ReviewUseCalled
+    | JobStartCalled
+    | JobUseCalled
     | PlanReviewCalled
     | PlanReviewReported
 )

@@ -33,7 +33,7 @@ class ProgressCache:
 
 def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
     """Return whether a run, a planner, a review or a merge can make progress without a person."""
-    if any(account.reading or account.plan_review for account in PROFILE_ACCOUNTS.of(work.state).values()):
+    if any(account.jobs for account in PROFILE_ACCOUNTS.of(work.state).values()):
         return True
     if any(work.sees(booking.item.repo) for booking in list_running_bookings(work.state)):
         return True

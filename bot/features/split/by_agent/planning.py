@@ -15,15 +15,15 @@ from bot.errors import Outage
 from bot.features.drafts.table import DraftStage
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
+from bot.features.split.by_agent.steps import PlanningSteps
 from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
 from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.orchestrator.jobs.job import Job, Readiness
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.orchestrator.runtime.reading_board import Reading
-from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.record.readings import InputFile, ReadingJob, ReadingResult
+from bot.record.readings import PLANNING_KIND, InputFile, ReadingJob, ReadingResult
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
@@ -52,17 +52,27 @@ class AgentPlanning:
         """Return the agent's proposal, which is not verified yet, or why there is none."""
         wanted = material.list_wanted_repositories(self.brief, self._audience)
         repos = self.lookups.code_tools.admit_checkouts(wanted)
-        job = await self._build_job(repos)
+        reading = await self._build_reading(repos)
         surroundings = {
             "open_lines": await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience)),
-            "checkouts": self._describe_checkouts(job),
+            "checkouts": self._describe_checkouts(reading),
             **await self.lookups.describe_surroundings(self.brief, repos),
         }
         await self.log_step(DraftStage.AGENT_WAITING, self.profile)
         on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
-        reading = Reading(job, WakeSignal(self.context.scheduler), on_taken, is_reserved=is_from_terminal)
-        with self.context.reading_board.post(reading):
-            proposal, result = await self._ask_and_correct(reading, surroundings)
+        job = Job(
+            kind=PLANNING_KIND,
+            subject=self.draft,
+            item=self.brief.target,
+            owners=(self.profile,),
+            repos=frozenset([self.brief.target.repo, *repos]),
+            needs_grant=True,
+            is_personal=True,
+            readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
+        )
+        steps = PlanningSteps(job, reading, self.context, on_taken)
+        with steps.post():
+            proposal, result = await self._ask_and_correct(steps, surroundings)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
         if not all(map(self._may_readers_see, repos)):
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
@@ -74,7 +84,7 @@ class AgentPlanning:
     def _may_readers_see(self, repo: RepoId) -> bool:
         return may_show_code(self.context.state, repo, self.brief.target.repo)
 
-    async def _build_job(self, repos: Sequence[RepoId]) -> ReadingJob:
+    async def _build_reading(self, repos: Sequence[RepoId]) -> ReadingJob:
         state = self.context.state
         plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
         shareable = filter(self._may_readers_see, state.repositories)
@@ -110,11 +120,11 @@ class AgentPlanning:
         ]
 
     async def _ask_and_correct(
-        self, reading: Reading, surroundings: Mapping[str, object]
+        self, steps: PlanningSteps, surroundings: Mapping[str, object]
     ) -> tuple[Proposal | None, ReadingResult]:
         """Return the agent's last readable proposal, if there is one, and the result of its last run."""
         earlier = self.brief.wish.earlier if self.brief.wish else None
-        first, result = await self._ask(reading, surroundings, earlier, "")
+        first, result = await self._ask(steps, surroundings, earlier, "")
         if result.fault in _CORRECTABLE_FAULTS:
             correction = prompt.render_repair_request(result.answer, result.detail)
         elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief)):
@@ -122,15 +132,14 @@ class AgentPlanning:
         else:
             return first, result
         await self.log_step(DraftStage.AGENT_CORRECTING, self.profile)
-        second, result = await self._ask(reading, surroundings, first or earlier, correction)
+        second, result = await self._ask(steps, surroundings, first or earlier, correction)
         return second or first, result
 
     async def _ask(
-        self, reading: Reading, surroundings: Mapping[str, object], last: Proposal | None, correction: str
+        self, steps: PlanningSteps, surroundings: Mapping[str, object], last: Proposal | None, correction: str
     ) -> tuple[Proposal | None, ReadingResult]:
         """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
-        order_step = partial(self.context.reading_board.order_step, reading, lambda: self.context.now)
-        result = await order_step(prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction))
+        result = await steps.order_step(prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction))
         if result.fault:
             return None, result
         try:
@@ -139,7 +148,7 @@ class AgentPlanning:
             return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
         if self._may_reach_other_readers(proposal):
             texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal))
-            search = await order_step(texts=tuple(sorted(texts)))
+            search = await steps.order_step(texts=tuple(sorted(texts)))
             if search.fault:
                 return None, search
             self.lookups.code_tools.record_quotes(search.quotes)

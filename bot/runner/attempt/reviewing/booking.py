@@ -11,13 +11,14 @@ import msgspec
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.arguments import ProfileLimits
 from bot.features.runs.operations import BEGIN_REVIEW, REPORT_REVIEW
-from bot.features.runs.reading_arguments import BeginReview, ReportReview
+from bot.features.runs.reviews.arguments import BeginReview, ReportReview
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS
 from bot.runner.parts import RunnerParts
-from bot.runner.reading.agent import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, ReadingAgent
+from bot.runner.reading.agent import ReadingAgent
 from bot.system.tasks import cancel_and_wait, wait_for
 
 _FAILURES_BY_FAULT = {

@@ -12,7 +12,6 @@ from bot.features.runs.merge_test_arguments import (
     ReportedOutcome,
     ReportMergeTest,
 )
-from bot.features.runs.operations import REPORT_MERGE_TEST
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -21,6 +20,8 @@ from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.trial_merge import try_merge
 from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.jobs.pull_head import use_pull_files
+from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -47,13 +48,16 @@ class _CommitsConflict(Exception):
     """The commits of one repository cannot be merged."""
 
 
-async def run_merge_test(parts: RunnerParts, job: MergeTestJob) -> None:
-    """Do ``job`` once, and report the outcome to the bot and the user. Raises Outage and OSError."""
-    try:
-        report = await _MergeTestRun(parts, job).run()
-    except _JobOutdated:
-        return
-    if await parts.bot.call_if_offered(REPORT_MERGE_TEST, report):
+async def run_job(session: JobSession) -> None:
+    """Try the merge once, and report the outcome to the bot and the user. Raises Outage and OSError."""
+    parts = session.parts
+    job = session.read_order(MergeTestJob)
+    async with use_pull_files(session, job):
+        try:
+            report = await _MergeTestRun(parts, job).run()
+        except _JobOutdated:
+            return
+    if await session.report(report):
         is_green = report.outcome == "passed" and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
         parts.report(

@@ -14,7 +14,8 @@ from bot.runner.git.record import WorkspaceRecord
 from bot.runner.github.pulls import RemoteRepository
 from bot.runner.jobs.pins.moving import MergedLibrary, PinCommandFailed, PinMover
 from bot.runner.jobs.pins.reporting import PinReporter
-from bot.runner.jobs.pull_head import fetch_pull_head
+from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
+from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import find_pin_for_profile
@@ -41,20 +42,25 @@ class EarlierTries:
     """Each library that lacked a release, with the tags that it had then."""
 
 
-async def run_pin_job(parts: RunnerParts, job: PinJob, tries: EarlierTries) -> None:
-    """Do ``job`` once, unless its pull request no longer needs it. Raises Outage and OSError."""
+async def run_job(session: JobSession) -> None:
+    """Look at the pins once, unless the pull request no longer needs that. Raises Outage and OSError."""
+    parts = session.parts
+    job = session.read_order(PinJob)
+    tries = session.recall(EarlierTries)
     is_waiting = job.stage is PinStage.RELEASE and job.head == tries.head and tries.known_tags
     if is_waiting and not await _has_new_tags(parts, tries):
         return
     head = await fetch_pull_head(parts, job, job.issues)
     if head is None or head.commit in job.finished_commits:
         return
-    if tries.head != head.commit:
+    # A person who asks again may have mended what has held the job up.
+    if tries.head != head.commit or job.stage is PinStage.DUE:
         tries.head = head.commit
         tries.fails_unchanged = job.stage is PinStage.RELEASE and job.head == head.commit
         tries.failed_targets.clear()
     tries.known_tags.clear()
-    await _PinJobRun(parts, job, head, tries).run()
+    async with use_pull_files(session, job):
+        await _PinJobRun(session, job, head, tries).run()
 
 
 async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
@@ -68,15 +74,15 @@ async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
 class _PinJobRun:
     """One try of a pin job on the commit ``head``."""
 
-    def __init__(self, parts: RunnerParts, job: PinJob, head: CheckoutTarget, tries: EarlierTries) -> None:
-        self._parts = parts
+    def __init__(self, session: JobSession, job: PinJob, head: CheckoutTarget, tries: EarlierTries) -> None:
+        self._parts = parts = session.parts
         self._job = job
         self._head = head
         self._tries = tries
         self._clone = parts.workspaces.get_clone(head.base.remote)
         files = parts.folder.get_issue_files(job.pull_request)
         self._tester = CommitTester(parts, files, files.log)
-        self._reporter = PinReporter(parts, job, head.commit)
+        self._reporter = PinReporter(session, job, head.commit)
         self._all_siblings: list[Sibling] = []
         self._base_without_result: SuiteRun | None = None
         """The run of the base, if the last test could not be compared with it."""

@@ -8,7 +8,6 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.runs.drop_arguments import ReportRevert, RevertJob, RevertOutcome
-from bot.features.runs.operations import REPORT_REVERT
 from bot.features.runs.pin_arguments import PassedTests
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -23,10 +22,11 @@ from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.reverting import build_revert_message, list_commits_to_revert, revert_commits
 from bot.runner.github.description_edits import edit_description
-from bot.runner.jobs.pull_head import fetch_pull_head
+from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
+from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.surroundings import gather_surroundings
-from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.parts import RunnerEvent
 from bot.runner.publishing.joint_description import strike_issue_section
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
@@ -35,17 +35,20 @@ from bot.text.issue_commits import DROP_TRAILER, BranchCommit, find_issue_commit
 from bot.vocabulary import IssueRef, Language, RepoName
 
 
-async def run_revert_job(parts: RunnerParts, job: RevertJob) -> None:
-    """Do ``job`` once, unless its pull request has ended. Raises Outage and OSError."""
-    if head := await fetch_pull_head(parts, job, ()):
-        await _RevertRun(parts, job, head).run()
+async def run_job(session: JobSession) -> None:
+    """Try the revert once, unless its pull request has ended. Raises Outage and OSError."""
+    job = session.read_order(RevertJob)
+    async with use_pull_files(session, job):
+        if head := await fetch_pull_head(session.parts, job, ()):
+            await _RevertRun(session, job, head).run()
 
 
 class _RevertRun:
     """One try of a revert on the commit ``head``."""
 
-    def __init__(self, parts: RunnerParts, job: RevertJob, head: CheckoutTarget) -> None:
-        self._parts = parts
+    def __init__(self, session: JobSession, job: RevertJob, head: CheckoutTarget) -> None:
+        self._session = session
+        self._parts = parts = session.parts
         self._job = job
         self._head = head
         self._pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
@@ -197,7 +200,7 @@ class _RevertRun:
             passed=passed,
             needs_repair=passed is None and bool(profile.test_commands_for(job.repository)),
         )
-        await self._parts.bot.call_if_offered(REPORT_REVERT, report)
+        await self._session.report(report)
 
     def _tell_user(self, words: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=f"{self._job.pull_request} {words}"))

@@ -2,17 +2,19 @@
 
 from functools import partial
 
-from bot.features.runs.chore_arguments import VerdictJob
+from bot.features.runs.verdicts.arguments import VerdictJob
 from bot.features.runs.verdicts.rule import judge_issue
 from bot.features.runs.verdicts.wording import word_verdict
 from bot.runner.github.description_edits import edit_description
-from bot.runner.github.pulls import PullRequestClient
+from bot.runner.jobs.session import JobSession
 from bot.runner.publishing.description import replace_verdicts
 from bot.vocabulary import IssueRef, Language, RepoName
 
 
-async def run_verdict_job(pulls: PullRequestClient, job: VerdictJob) -> None:
-    """Write the verdicts of ``job``, unless the pull request has a newer commit. Raises Outage."""
+async def run_job(session: JobSession) -> None:
+    """Write the verdicts of the job, unless the pull request has a newer commit. Raises Outage."""
+    job = session.read_order(VerdictJob)
+    pulls = session.parts.pulls
     pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
     language = Language(job.language)
     verdicts = {}

@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from bot.features.runs.operations import REPORT_PINS
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, PassedTests, PinJob, PinTarget, ReportPins
-from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.jobs.session import JobSession
+from bot.runner.parts import RunnerEvent
 from bot.toolchains.git_addresses import is_commit_id
 
 
@@ -14,7 +14,7 @@ from bot.toolchains.git_addresses import is_commit_id
 class PinReporter:
     """Reports on one try of ``job``, which began at the commit ``head``. Its methods raise Outage."""
 
-    parts: RunnerParts
+    session: JobSession
     job: PinJob
     head: str
 
@@ -24,10 +24,9 @@ class PinReporter:
 
     async def report_pass(self, passed: PassedTests, moved: Sequence[PinTarget] = ()) -> bool:
         """Report a result without stand-ins, and return whether the bot still wants it."""
-        name = self.parts.profile.name
+        name = self.session.parts.profile.name
         report = ReportPins(name, self.job.pull_request, self.head, passed, tuple(moved))
-        is_taken = await self.parts.bot.call_if_offered(REPORT_PINS, report)
-        return bool(is_taken)
+        return await self.session.report(report)
 
     def announce_push(self, commit: str, moved: Sequence[PinTarget]) -> None:
         pins = ", ".join(
@@ -41,14 +40,14 @@ class PinReporter:
         """Report what the job waits for. A fault without a ``command`` means that a person must move the pin."""
         job = self.job
         report = ReportPins(
-            profile=self.parts.profile.name,
+            profile=self.session.parts.profile.name,
             pull_request=job.pull_request,
             head=self.head,
             obstacle=obstacle,
             unreleased=unreleased,
             command=command[:MAX_COMMAND_CHARS],
         )
-        if not await self.parts.bot.call_if_offered(REPORT_PINS, report) or obstacle == job.stage:
+        if not await self.session.report(report) or obstacle == job.stage:
             return
         logs = f"`ecos run logs '{job.pull_request}'`"
         if obstacle == "release":
@@ -62,4 +61,4 @@ class PinReporter:
             self._tell_user(f"waits for you to move its pin ({logs}).")
 
     def _tell_user(self, words: str) -> None:
-        self.parts.report(RunnerEvent(event="notice", detail=f"{self.job.pull_request} {words}"))
+        self.session.parts.report(RunnerEvent(event="notice", detail=f"{self.job.pull_request} {words}"))

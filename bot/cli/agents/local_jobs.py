@@ -1,0 +1,100 @@
+"""Connects the loop of jobs with the settings of a command, such as ``ecos up`` or ``ecos merge``."""
+
+import asyncio
+import secrets
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping
+from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager
+from functools import partial
+from typing import TYPE_CHECKING
+
+from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.client import remote
+from bot.config.messaging import read_remote_settings
+from bot.config.variables import read_variables_with_defaults
+from bot.errors import Misconfigured
+from bot.features.runs.jobs.arguments import TakeJob, WaitingJob
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.connection import BotConnection
+from bot.runner.folder import Folder
+from bot.runner.jobs.local import LocalProfiles
+from bot.runner.jobs.loop import JobLoop
+
+if TYPE_CHECKING:
+    from bot.runner.parts import RunnerParts
+
+_LASTING_RUNNER_NAME = "up"
+
+
+def _as_operator(environment: Mapping[str, str]) -> dict[str, str]:
+    return {**environment, "ECOS_TOKEN": "", "ECOS_URL": ""}
+
+
+def connect_as_operator(environment: Mapping[str, str]) -> BotConnection:
+    """Return a connection to the bot of the data folder. Raises Outage if none runs."""
+    settings = read_remote_settings(read_variables_with_defaults(remote.with_long_deadline(environment)))
+    return BotConnection(partial(remote.resolve_address, _as_operator(environment)), settings.deadline)
+
+
+@asynccontextmanager
+async def _open_parts(
+    environment: Mapping[str, str], folder: Folder, profile: AgentLaunchProfile
+) -> AsyncIterator["RunnerParts"]:
+    def prepare_parts() -> AbstractAsyncContextManager["RunnerParts"]:
+        from bot.cli.agents.runner_parts import open_runner_parts  # noqa: PLC0415
+
+        return open_runner_parts(environment, profile, folder.create())
+
+    # The import takes long, and the dashboard must answer meanwhile.
+    async with await asyncio.to_thread(prepare_parts) as parts:
+        yield parts
+
+
+class LocalJobs:
+    """Does jobs with the profiles of this machine: those for the subjects ``only``, or without any, all of them.
+
+    ``tell`` prints a sentence for the user. Raises Misconfigured if there is no folder for workspaces, and Outage.
+    """
+
+    def __init__(self, environment: Mapping[str, str], tell: Callable[[str], None], only: Iterable[str] = ()) -> None:
+        environment = _as_operator(environment)
+        folder = locate_runner_folder(environment, None)
+        self.bot = connect_as_operator(environment)
+        self.profiles = LocalProfiles(
+            environment=environment,
+            folder=folder,
+            bot=self.bot,
+            open_runner_parts=partial(_open_parts, environment, folder),
+            tell=tell,
+        )
+        subjects = tuple(only)
+        # The offers of `ecos up` outlast it, for the comments written while ecos is off.
+        runner = secrets.token_hex(4) if subjects else _LASTING_RUNNER_NAME
+        self.loop = JobLoop(self.bot, self.profiles, TakeJob(runner=runner, only=subjects, stays=not subjects), tell)
+
+    async def run(self) -> None:
+        """Do jobs until this is cancelled."""
+        async with aclosing(self.bot):
+            await self.loop.run()
+
+    def do_due_jobs(self) -> tuple[WaitingJob, ...]:
+        """Do the jobs that are due now, and return those that still wait."""
+
+        async def run_until_idle() -> None:
+            async with aclosing(self.bot):
+                await self.loop.run_until_idle()
+
+        asyncio.run(run_until_idle())
+        return self.loop.waiting
+
+
+@asynccontextmanager
+async def open_reading_parts(
+    environment: Mapping[str, str], profile_name: str, tell: Callable[[str], None]
+) -> AsyncIterator["RunnerParts"]:
+    """Yield what a job of a profile's agent needs. Raises Misconfigured if that agent could not start, and Outage."""
+    jobs = LocalJobs(environment, tell)
+    try:
+        async with aclosing(jobs.bot), jobs.profiles.open_chosen(profile_name) as parts:
+            yield parts
+    except OSError as error:
+        raise Misconfigured(f"{jobs.profiles.folder.root} cannot be used: {error.strerror or error}") from None

@@ -1,1 +1,0 @@
-"""Counts readings against the limits of their profiles. In a reading, an agent only returns one file."""

@@ -1,0 +1,4 @@
+"""Keeps the runners of version 0.3 working, which have operations of their own for each kind of job.
+
+These are translated to the one protocol for jobs. Nothing here decides who may do what.
+"""

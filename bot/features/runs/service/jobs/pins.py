@@ -1,0 +1,153 @@
+"""Lists the pull requests that runners must test without stand-ins, and takes the results of their tests."""
+
+from collections.abc import Iterator
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.features.merging.dependencies import list_issues_of_pull
+from bot.features.runs import pin_arguments as types
+from bot.features.runs.pin_facts import PinsCalled
+from bot.features.runs.service.commit_results import build_commit_result
+from bot.features.runs.service.jobs.kind import JobKind
+from bot.features.runs.service.jobs.pull_jobs import describe_pull_job
+from bot.features.runs.service.questions import get_item_language
+from bot.frozen import replace
+from bot.orchestrator.jobs.board import Lease
+from bot.orchestrator.jobs.job import Job, JobView
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.landings import is_held_by_library_branch
+from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
+from bot.state.feature_tables.pull_tests import (
+    CommitResult,
+    MovedPin,
+    PinObstacle,
+    find_pin_obstacle,
+    find_pin_stage,
+    find_result_with_stand_ins,
+    get_pull_tests,
+)
+from bot.state.model import State
+from bot.vocabulary import Duration, IssueId, PinStage, RepoId
+
+_STAGES_WITH_JOB = (PinStage.DUE, PinStage.RELEASE, PinStage.FAULT)
+AWAITED_RELEASE_PAUSE = Duration(5_000)
+"""The pause between two looks for a release while a merge waits."""
+UNHURRIED_RELEASE_PAUSE = Duration(60_000)
+
+
+class PinJobs(JobKind[types.ReportPins]):
+    name = "pin"
+    result_type = types.ReportPins
+
+    def list_jobs(self, view: JobView) -> Iterator[Job]:
+        state = view.state
+        for pull in sorted(state.head_commits):
+            if (due := _find_due_pins(pull, state)) is None:
+                continue
+            head, stage, result = due
+            pause = AWAITED_RELEASE_PAUSE if is_awaiting_merge(pull, state) else UNHURRIED_RELEASE_PAUSE
+            yield replace(
+                describe_pull_job(self.name, pull, result.profile, state),
+                version=repr((head, stage.value, result.stand_ins, _map_named_releases(pull, state))),
+                is_retry=stage is not PinStage.DUE,
+                pause=pause if stage is PinStage.RELEASE else None,
+            )
+
+    async def build_order(self, caller: Caller, lease: Lease) -> types.PinJob | None:
+        due = _find_due_pins(lease.item, caller.state)
+        return _build_job(lease.item, *due, caller) if due else None
+
+    async def record_result(self, caller: Caller, lease: Lease, result: types.ReportPins) -> bool:
+        pull = lease.item
+        if _find_due_pins(pull, caller.state) is None:
+            return False
+        passed, texts = build_commit_result(self.calls, caller, pull, result.passed)
+        if passed:
+            if result.moved:
+                moved_pins = tuple(MovedPin(moved.package, moved.target) for moved in result.moved)
+                passed = replace(passed, moved_from=result.head, moved_pins=moved_pins)
+            await self.calls.submit_and_await_decision(PinsCalled(pull, result=passed), *texts)
+        elif result.obstacle:
+            await _record_obstacle(self.calls, caller, pull, PinStage(result.obstacle), result)
+        return True
+
+
+def _find_due_pins(pull: IssueId, state: State) -> tuple[str, PinStage, CommitResult] | None:
+    """Return the head of ``pull``, its stage and its last result with stand-ins, if a runner must look at its pins."""
+    head = _find_newest_head(pull, state)
+    result = find_result_with_stand_ins(pull, head, state)
+    if result is None or pull not in state.head_commits or is_held_by_library_branch(pull, state):
+        return None
+    stage = find_pin_stage(pull, head, state)
+    if stage is None or stage not in _STAGES_WITH_JOB or _is_under_repair(pull, state):
+        return None
+    return head, stage, result
+
+
+def _map_named_releases(pull: IssueId, state: State) -> dict[RepoId, str]:
+    merge = find_merge_request(pull, state)
+    return {pin.repo: pin.release for pin in merge[1].pins if pin.release} if merge else {}
+
+
+def _find_newest_head(pull: IssueId, state: State) -> str:
+    """Return the commit that a request waits to merge, which ecos may not have polled yet, or else the head."""
+    match find_merge_request(pull, state):
+        case _, pinned if is_awaiting_merge(pull, state):
+            return pinned.head
+        case _:
+            return state.head_commits.get(pull, "")
+
+
+def _is_under_repair(pull: IssueId, state: State) -> bool:
+    """Return whether an agent is about to push to ``pull``. None may while a request waits to merge it."""
+    is_claimed = any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values())
+    return is_claimed and not is_awaiting_merge(pull, state)
+
+
+def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, caller: Caller) -> types.PinJob:
+    state = caller.state
+    repository = state.repositories[pull.repo].snapshot.name
+    named_releases = _map_named_releases(pull, state)
+    libraries = (
+        types.PinJobLibrary(
+            repository=str(state.repositories[stand_in.pin.repo].snapshot.name),
+            id=stand_in.pin.repo,
+            pull_requests=tuple(needed.number for needed in stand_in.pulls),
+            release=named_releases.get(stand_in.pin.repo, ""),
+        )
+        for stand_in in result.stand_ins
+        if stand_in.pin.repo in state.repositories
+    )
+    issues = (issue for issue in list_issues_of_pull(pull, state) if issue.repo == pull.repo)
+    results = get_pull_tests(pull, state).results
+    return types.PinJob(
+        pull_request=f"{repository}#{pull.number}",
+        repository=str(repository),
+        number=pull.number,
+        profile=result.profile,
+        language=get_item_language(caller, pull).value,
+        head=head,
+        stage=stage,
+        issues=tuple(sorted(issue.number for issue in issues)),
+        libraries=tuple(libraries),
+        tested_commit=result.commit,
+        only_in_workspace=result.only_in_workspace,
+        finished_commits=tuple(other.commit for other in results if not other.stand_ins),
+        is_awaited=is_awaiting_merge(pull, state),
+    )
+
+
+async def _record_obstacle(
+    calls: Calls, caller: Caller, pull: IssueId, stage: PinStage, report: types.ReportPins
+) -> None:
+    """Write the obstacle into the log, unless it is the known one. A runner reports it again after each try."""
+    libraries = tuple(RepoId(repo) for repo in report.unreleased if repo in caller.sees)
+    known = find_pin_obstacle(pull, report.head, caller.state)
+    if known and (known.stage, known.libraries) == (stage, libraries):
+        known_command = known.command and caller.ports.history.get_text(known.command)
+        if (known_command or "") == report.command:
+            return
+    texts = [calls.build_text(report.command, pull)] if report.command else []
+    command = texts[0].id if texts else None
+    obstacle = PinObstacle(report.head, stage, caller.ports.now(), libraries, command)
+    await calls.submit_and_await_decision(PinsCalled(pull, obstacle=obstacle), *texts)

@@ -1,0 +1,195 @@
+"""Says which job waits for whom. Only the leader's board is used.
+
+Leases are in memory, and end with their leader, since every job is safe to repeat. The log has the results, and what
+agents use. Silence is counted in checks, so that a laptop's sleep counts as one.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Any
+
+from bot.backoff import compute_backoff
+from bot.frozen import replace
+from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
+from bot.orchestrator.jobs.posted import PostedJob
+from bot.orchestrator.jobs.rights import JobObstacle, find_job_obstacle
+from bot.record.draft import CrewFault
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.vocabulary import Duration, Instant, IssueId
+
+CHECK_INTERVAL = Duration(5_000)
+MAX_SILENT_CHECKS = 12
+"""After more checks than this without a report, a lease is lost. A posted job without a runner fails then too."""
+MAX_ABSENT_CHECKS = 4
+"""After more checks than this without a request for jobs, a runner no longer counts as connected."""
+MAX_LOST_RUNNERS = 2
+"""How often a posted job goes to another runner. It may be the job that kills them."""
+MIN_PAUSE = Duration(5_000)
+MAX_PAUSE = Duration(300_000)
+
+TakerKey = tuple[str, str, bool]
+
+
+@dataclass(slots=True, eq=False)
+class Lease:
+    """The right of one runner to do ``job`` and to report its result."""
+
+    token: str
+    job: Job
+    taker: Taker
+    posted: PostedJob[Any] | None = None
+    silent_checks: int = 0
+    is_lost: bool = False
+    """Whether its runner is gone. It stays on the board until its agent is charged."""
+
+    @property
+    def item(self) -> IssueId:
+        assert self.job.item, "asked only by the kinds whose jobs have one"
+        return self.job.item
+
+
+@dataclass(slots=True)
+class _Connection:
+    taker: Taker
+    absent_checks: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class _LastTry:
+    version: str
+    repeats: int
+    ended_at: Instant
+
+
+class JobBoard:
+    """The jobs of one replica, with their leases and the runners that ask for them."""
+
+    def __init__(self) -> None:
+        self.sources: Sequence[Callable[[JobView], Iterable[Job]]] = ()
+        """The functions that list the jobs which follow from the state, in the order in which they are done."""
+        self.on_change: Callable[[], None] = lambda: None
+        """Wakes the worker that calls :meth:`check`."""
+        self.posted: list[PostedJob[Any]] = []
+        self.leases: dict[str, Lease] = {}
+        self._connections: dict[TakerKey, _Connection] = {}
+        self._last_tries: dict[tuple[tuple[str, str], TakerKey], _LastTry] = {}
+
+    @property
+    def takers(self) -> list[Taker]:
+        """The profiles of the runners that are connected."""
+        return [connection.taker for connection in self._connections.values()]
+
+    @property
+    def is_idle(self) -> bool:
+        return not (self.posted or self.leases or self._connections)
+
+    @contextmanager
+    def post(self, posted: PostedJob[Any]) -> Iterator[None]:
+        """Offer a job to runners. When the block ends, its runner is told to stop."""
+        self.posted.append(posted)
+        self.on_change()
+        try:
+            yield
+        finally:
+            self.posted.remove(posted)
+
+    def find_posted(self, job: Job) -> PostedJob[Any] | None:
+        return next((posted for posted in self.posted if posted.job.key == job.key and not posted.failure), None)
+
+    def list_jobs(self, view: JobView) -> list[Job]:
+        """List all jobs that are not done, also those under a lease. A person waits for the posted ones."""
+        jobs = [posted.job for posted in self.posted if not posted.failure]
+        if not is_standing_back(view.state):
+            jobs += (job for list_source in self.sources for job in list_source(view))
+        keys = {job.key for job in jobs}
+        self._last_tries = {key: last for key, last in self._last_tries.items() if key[0] in keys}
+        return jobs
+
+    def connect(self, taker: Taker) -> None:
+        was_idle = self.is_idle
+        self._connections[taker.key] = _Connection(taker)
+        if was_idle:
+            self.on_change()
+
+    def disconnect(self, taker: Taker) -> None:
+        self._connections.pop(taker.key, None)
+
+    def find_lease(self, subject: str) -> Lease | None:
+        return next((lease for lease in self.leases.values() if lease.job.subject == subject), None)
+
+    def explain_wait(self, job: Job) -> JobObstacle | None:
+        """Return what the connected runner that comes closest lacks for ``job``, or None if one has it or may."""
+        if (lease := self.find_lease(job.subject)) and not lease.is_lost:
+            return None
+        obstacles = {find_job_obstacle(job, taker) for taker in self.takers}
+        if None in obstacles:
+            return None
+        return next((obstacle for obstacle in reversed(JobObstacle) if obstacle in obstacles), JobObstacle.NO_RUNNER)
+
+    def is_turn_of(self, taker: Taker, job: Job, now: Instant) -> bool:
+        """Return whether ``taker`` gets ``job`` now. An agent does one job of each kind at a time."""
+        if find_job_obstacle(job, taker) or not _is_ready_for(job, taker) or self.find_lease(job.subject):
+            return False
+        if any((lease.job.kind, lease.taker.agent) == (job.kind, taker.agent) for lease in self.leases.values()):
+            return False
+        owners = (other for other in self.takers if other.agent in job.owners)
+        if taker.agent not in job.owners and any(find_job_obstacle(job, owner) is None for owner in owners):
+            return False
+        last = self._last_tries.get((job.key, taker.key))
+        if last is None or (last.version != job.version and not job.is_retry):
+            return True
+        pause = job.pause or compute_backoff(MIN_PAUSE, last.repeats, MAX_PAUSE)
+        return not 0 <= now - last.ended_at < pause
+
+    def add_lease(self, lease: Lease) -> None:
+        self.leases[lease.token] = lease
+        self.on_change()
+
+    def remove_lease(self, lease: Lease) -> None:
+        self.leases.pop(lease.token, None)
+
+    def end_try(self, lease: Lease, now: Instant) -> None:
+        """End ``lease`` for its runner. If the job is not done, that runner pauses before its next try."""
+        self.remove_lease(lease)
+        key = lease.job.key, lease.taker.key
+        last = self._last_tries.get(key)
+        repeats = last.repeats + 1 if last and last.version == lease.job.version else 0
+        self._last_tries[key] = _LastTry(lease.job.version, repeats, now)
+
+    def mark_lost(self, lease: Lease) -> None:
+        """Take ``lease`` from a runner that is gone, so that its job goes to another."""
+        if lease.is_lost:
+            return
+        lease.is_lost = True
+        if posted := lease.posted:
+            posted.lost_runners += 1
+            if posted.lost_runners > MAX_LOST_RUNNERS:
+                posted.end(CrewFault.AGENT_STOPPED)
+        self.on_change()
+
+    def check(self) -> None:
+        """Count one more check, and give up the runners, leases and posted jobs that have been silent for too many."""
+        for connection in [*self._connections.values()]:
+            connection.absent_checks += 1
+            if connection.absent_checks > MAX_ABSENT_CHECKS:
+                self.disconnect(connection.taker)
+        for lease in self.leases.values():
+            lease.silent_checks += 1
+            if lease.silent_checks > MAX_SILENT_CHECKS:
+                self.mark_lost(lease)
+        for posted in self.posted:
+            posted.job = replace(posted.job, readiness=Readiness.READY)
+            posted.idle_checks = posted.idle_checks + 1 if self.explain_wait(posted.job) else 0
+            if posted.idle_checks > MAX_SILENT_CHECKS:
+                posted.end(CrewFault.AGENT_STOPPED if posted.agent else CrewFault.NO_RUNNER)
+
+
+def _is_ready_for(job: Job, taker: Taker) -> bool:
+    match job.readiness:
+        case Readiness.BETTER_LATER:
+            return not taker.stays
+        case Readiness.RESERVED:
+            return job.subject in taker.only
+        case readiness:
+            return readiness is Readiness.READY

@@ -1,0 +1,131 @@
+"""Describes a job and a runner, as far as that decides who may take what."""
+
+from collections.abc import Callable
+from enum import Enum, auto
+
+from bot.frozen import dataclass
+from bot.record.merge_tests import RepositoryPattern
+from bot.state.feature_tables.attempts import LimitSettings
+from bot.state.model import State
+from bot.vocabulary import Duration, Instant, IssueId, RepoId, TextId
+
+
+class Readiness(Enum):
+    """Whether a job can begin."""
+
+    READY = auto()
+    BETTER_LATER = auto()
+    """Its work may still change, so only a runner that is about to end takes it."""
+    RESERVED = auto()
+    """It is left to the command that has asked for it."""
+    COMING = auto()
+    """Nobody can take it yet, but a runner that is about to end should wait for it."""
+
+
+@dataclass(frozen=True, slots=True)
+class CodeOrigin:
+    """Says that a job runs code which the agent of ``profile`` wrote."""
+
+    profile: str
+    was_wrapped: bool | None
+    """Whether that code has run in a wrapper, or None if its runner has not said so."""
+    is_remote: bool = False
+    """Whether ``was_wrapped`` is only the word of an agent's token."""
+
+
+@dataclass(frozen=True, slots=True)
+class TestedCommands:
+    """The commands that have tested the work in ``repository``, which a job must run again."""
+
+    repository: str
+    digest: str
+    """Their digest, which is empty if it is unknown."""
+    runners: frozenset[str] = frozenset()
+    """The runners that did the work. If their commands differ now, a person has changed them there."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Job:
+    """Something that a runner is to do, and that is no attempt."""
+
+    kind: str
+    subject: str
+    """What it is about, such as a pull request. No two jobs with one subject run at the same time."""
+    item: IssueId | None = None
+    owners: tuple[str, ...] = ()
+    """The agents whose job it is. Another one gets it only while none of them is there to do it."""
+    repos: frozenset[RepoId] = frozenset()
+    """All repositories whose code the job needs."""
+    own_repos: frozenset[RepoId] = frozenset()
+    """Those of them that even an owner must cover. It does without the others, as it did in its attempts."""
+    needs_grant: bool = False
+    """Whether even an owner's token must have been granted all jobs."""
+    is_personal: bool = False
+    """Whether a person has chosen the owner's agent, so that no other may stand in."""
+    is_review: bool = False
+    """Whether the reviewer of the taker's profile does the job."""
+    code: tuple[CodeOrigin, ...] = ()
+    commands: TestedCommands | None = None
+    readiness: Readiness = Readiness.READY
+    version: str = ""
+    """What tells the job from an earlier one with the same kind and subject, after which a runner would pause."""
+    is_retry: bool = False
+    """Whether it only looks again at what has held up its last try."""
+    pause: Duration | None = None
+    """The pause between two tries, if that does not grow."""
+
+    @property
+    def key(self) -> tuple[str, str]:
+        return self.kind, self.subject
+
+
+@dataclass(frozen=True, slots=True)
+class TakerReviewer:
+    profile: str
+    limits: LimitSettings
+    has_wrapper: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Taker:
+    """One profile of a runner that asks for jobs."""
+
+    agent: str
+    """The agent whose rights and limits apply."""
+    runner: str
+    profile: str
+    """The profile's name on the runner's machine. With a token, it may differ from ``agent``."""
+    kinds: frozenset[str]
+    works: frozenset[RepoId]
+    """The repositories in which the agent may work."""
+    is_operators: bool = False
+    takes_all_jobs: bool = False
+    """Whether it may take the jobs of other agents, and those that need a grant."""
+    has_wrapper: bool = False
+    patterns: tuple[RepositoryPattern, ...] | None = None
+    """Its commands for each repository, or None if it is too old to say."""
+    limits: LimitSettings = ()
+    reviewer: TakerReviewer | None = None
+    plan: IssueId | None = None
+    """The only plan that it reviews."""
+    only: frozenset[str] = frozenset()
+    """The only subjects that it takes jobs for, if it has any."""
+    stays: bool = True
+    """Whether it goes on asking when nothing is left to do."""
+
+    @property
+    def key(self) -> tuple[str, str, bool]:
+        # A token must not pass for the operator's runner by using its name.
+        return self.agent, self.runner, self.is_operators
+
+
+@dataclass(frozen=True, slots=True)
+class JobView:
+    """What is known when the jobs are listed. It belongs to no caller, so it has all repositories."""
+
+    state: State
+    get_text: Callable[[TextId], str | None]
+    now: Instant
+
+    def get_stored_text(self, text: TextId | None) -> str | None:
+        return self.get_text(text) if text else None

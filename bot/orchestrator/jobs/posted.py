@@ -1,0 +1,52 @@
+"""Defines a job that a part of the bot waits for. Any other job follows from the state."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Generic, TypeVar
+
+from bot.orchestrator.jobs.job import Job
+from bot.record.draft import CrewFault
+
+Result = TypeVar("Result")
+
+
+@dataclass(frozen=True, slots=True)
+class JobFailure:
+    """Why no runner will carry out any further order of a job."""
+
+    fault: CrewFault
+    detail: str = ""
+    """The fault in words for the operator. They may name folders of the runner's machine."""
+
+
+@dataclass(slots=True, eq=False, kw_only=True)
+class PostedJob(Generic[Result]):
+    """A job with its newest order and result. It is not in the log, so its poster posts it again after a restart."""
+
+    job: Job
+    order: object
+    result_type: type[Result]
+    on_change: Callable[[], None]
+    """Is called when the job is taken, has a result, or has ended."""
+    uses_agent: bool = False
+    """Whether its time and money count against the limits of the taker's agent."""
+    order_number: int = 1
+    result: Result | None = None
+    """The newest result of the newest order."""
+    failure: JobFailure | None = None
+    """Is set when the job has ended. If its runner had done all that it was to do, ``result`` still counts."""
+    agent: str = ""
+    """The agent that has taken the job last."""
+    lost_runners: int = 0
+    idle_checks: int = 0
+    """For how many checks in a row no runner was there for it."""
+
+    def give_order(self, order: object) -> None:
+        """Let the runner go on with ``order``. A runner that takes over begins with it."""
+        self.order = order
+        self.order_number += 1
+        self.result = None
+
+    def end(self, fault: CrewFault, detail: str = "") -> None:
+        self.failure = self.failure or JobFailure(fault, detail)
+        self.on_change()

@@ -1,0 +1,63 @@
+"""Decides whether a runner may take a job. No other code decides that. Pure."""
+
+from enum import StrEnum
+
+from bot.orchestrator.jobs.job import CodeOrigin, Job, Taker
+from bot.record.merge_tests import find_pattern
+
+
+class JobObstacle(StrEnum):
+    """Why a runner may not take a job. A later value means that less is missing."""
+
+    NO_RUNNER = "no-runner"
+    """The runner is not there for such a job."""
+    NOT_GRANTED = "not-granted"
+    REPOSITORIES = "repositories"
+    WRAPPER = "wrapper"
+    COMMANDS = "commands"
+
+
+def is_own_job(job: Job, taker: Taker) -> bool:
+    """Return whether ``job`` belongs to the agent of ``taker``, so that it needs no grant."""
+    return taker.agent in job.owners and (taker.is_operators or not job.needs_grant)
+
+
+def find_job_obstacle(job: Job, taker: Taker) -> JobObstacle | None:
+    """Return why ``taker`` may not take ``job``, or None if it may."""
+    is_own = is_own_job(job, taker)
+    if not _is_there_for(job, taker):
+        return JobObstacle.NO_RUNNER
+    if not (is_own or taker.takes_all_jobs):
+        return JobObstacle.NOT_GRANTED
+    if not (job.own_repos if is_own else job.repos) <= taker.works:
+        return JobObstacle.REPOSITORIES
+    has_wrapper = taker.reviewer.has_wrapper if job.is_review and taker.reviewer else taker.has_wrapper
+    if not (has_wrapper or all(_may_run_unwrapped(origin, job, taker) for origin in job.code)):
+        return JobObstacle.WRAPPER
+    return None if _has_tested_commands(job, taker) else JobObstacle.COMMANDS
+
+
+def _is_there_for(job: Job, taker: Taker) -> bool:
+    if job.kind not in taker.kinds or (taker.only and job.subject not in taker.only):
+        return False
+    if job.is_review and (taker.reviewer is None or taker.plan not in (None, job.item)):
+        return False
+    return not job.is_personal or taker.agent in job.owners or taker.profile in job.owners
+
+
+def _may_run_unwrapped(origin: CodeOrigin, job: Job, taker: Taker) -> bool:
+    if origin.profile == taker.agent:
+        # The author's own profile says which reviewer reads its work, and has shown it each commit already.
+        return not origin.was_wrapped or (job.is_review and taker.has_wrapper)
+    # Otherwise a token could have its code run on the operator's machine, by saying that it needs no wrapper.
+    return origin.was_wrapped is False and not (origin.is_remote and taker.is_operators)
+
+
+def _has_tested_commands(job: Job, taker: Taker) -> bool:
+    """Return whether ``taker`` has the commands that tested the work, or those that a person has put in their place."""
+    tested = job.commands
+    if tested is None or taker.patterns is None:
+        return True
+    if taker.agent in job.owners and (taker.is_operators or taker.runner in tested.runners or not tested.digest):
+        return True
+    return bool(tested.digest) and find_pattern(taker.patterns, tested.repository).commands_digest == tested.digest

@@ -1,0 +1,87 @@
+"""Offers the profiles of this machine, for the operator's commands that do jobs without a running runner."""
+
+import asyncio
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.runs.arguments import MAX_OUTPUT_CHARS
+from bot.features.runs.jobs.arguments import MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.connection import BotConnection
+from bot.runner.folder import Folder
+from bot.runner.jobs.offers import offer_profile
+from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
+from bot.runner.profiles.recorded import load_local_profile
+
+if TYPE_CHECKING:
+    from bot.runner.parts import RunnerParts
+
+
+@dataclass(slots=True, kw_only=True)
+class LocalProfiles:
+    """The profiles whose runners have run in ``folder``, and those that a person has chosen for a waiting job.
+
+    They review no plans, since nobody has started them for that.
+    """
+
+    environment: Mapping[str, str]
+    folder: Folder
+    bot: BotConnection
+    open_runner_parts: Callable[[AgentLaunchProfile], AbstractAsyncContextManager["RunnerParts"]]
+    tell: Callable[[str], None]
+    _offered: dict[str, AgentLaunchProfile] = field(default_factory=dict)
+    _enrolled: set[str] = field(default_factory=set)
+    _told: set[str] = field(default_factory=set)
+
+    async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
+        """Read the profiles anew, so that no job runs with a wrapper or commands that the user has replaced."""
+        recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
+        chosen = [job.profile for job in waiting if job.is_personal]
+        offers = []
+        for name in [*dict.fromkeys((*chosen, *recorded))][:MAX_PROFILES_PER_RUNNER]:
+            own_jobs = [job for job in waiting if job.profile == name]
+            try:
+                profile = await asyncio.to_thread(load_local_profile, name, self.folder, self.environment)
+                if name in chosen:
+                    await self._enroll(profile)
+            except (Misconfigured, Outage, UserMistake, OSError) as error:
+                offers.append(OfferedProfile(name=name, fault=str(error)[:MAX_OUTPUT_CHARS]))
+                self._tell_of_fault([job for job in own_jobs if job.obstacle], error)
+                continue
+            self._offered[name] = profile
+            if name in recorded:
+                offers.append(offer_profile(profile))
+            else:
+                chosen_kinds = {job.kind for job in own_jobs if job.is_personal}
+                offers.append(offer_profile(profile, chosen_kinds))
+        return offers
+
+    async def _enroll(self, profile: AgentLaunchProfile) -> None:
+        """Make sure that the bot knows ``profile``, and the user its risk. Raises Outage and OSError."""
+        if profile.name not in self._enrolled:
+            await enroll_profile(self.bot, profile, self.tell)
+            self.folder.create().create_subfolders()
+            warn_of_missing_wrapper(profile, self.folder, self.tell)
+            self._enrolled.add(profile.name)
+
+    def _tell_of_fault(self, jobs: Sequence[WaitingJob], error: Exception) -> None:
+        for words in {f"{job.subject} waits for a runner of {job.profile}: {error}" for job in jobs} - self._told:
+            self._told.add(words)
+            self.tell(words)
+
+    @asynccontextmanager
+    async def open_parts(self, profile: str) -> AsyncIterator["RunnerParts"]:
+        async with self.open_runner_parts(self._offered[profile]) as parts:
+            yield replace(parts, report=lambda event: self.tell(event.detail))
+
+    @asynccontextmanager
+    async def open_chosen(self, name: str) -> AsyncIterator["RunnerParts"]:
+        """Prepare the profile ``name`` for a job of its agent. Raises Misconfigured if that agent could not start."""
+        profile = self._offered[name] = load_local_profile(name, self.folder, self.environment)
+        async with self.open_parts(name) as parts:
+            replace(parts, profile=profile.without_steps()).check_programs()
+            await self._enroll(profile)
+            yield parts

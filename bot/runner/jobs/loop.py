@@ -1,0 +1,149 @@
+"""Takes jobs from the bot and does them side by side. ``ecos run``, ``ecos up`` and other commands all use this loop.
+
+The code of a kind is imported only for its first job, so this module must stay quick to import.
+"""
+
+import asyncio
+import time
+from collections.abc import Callable, Sequence
+from contextlib import AbstractAsyncContextManager, suppress
+from importlib import import_module
+from typing import TYPE_CHECKING, Any, Protocol
+
+from msgspec.structs import replace
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.runs.jobs.arguments import LeasedJob, OfferedProfile, TakeJob, TakeResult, WaitingJob
+from bot.features.runs.operations import TAKE_JOB
+from bot.runner.connection import BotConnection
+from bot.runner.jobs import kinds
+from bot.runner.jobs.session import JobSession
+from bot.system.tasks import cancel_and_wait
+
+if TYPE_CHECKING:
+    from bot.runner.parts import RunnerParts
+
+POLL_INTERVAL_SECONDS = 2.0
+HURRIED_POLL_SECONDS = 0.25
+"""The pause between two requests of a runner that is about to end."""
+MAX_WAIT_FOR_COMING_JOB_SECONDS = 180
+SHUTDOWN_TIMEOUT_SECONDS = 10
+_OLD_BOT_MESSAGE = "The bot is older than this runner, and gives it no tests, pins or reviews of plans: upgrade it."
+
+
+class JobProfiles(Protocol):
+    """The profiles with which a process does jobs."""
+
+    async def list_offers(self, waiting: Sequence[WaitingJob]) -> Sequence[OfferedProfile]:
+        """Describe the profiles for the next request. ``waiting`` has the jobs of the last answer."""
+
+    def open_parts(self, profile: str) -> AbstractAsyncContextManager["RunnerParts"]:
+        """Open what a job of the offered ``profile`` works with. Raises Misconfigured and Outage."""
+
+
+class JobLoop:
+    """Asks for jobs with ``request``, and does them. ``tell`` prints a sentence for the user."""
+
+    def __init__(
+        self, bot: BotConnection, profiles: JobProfiles, request: TakeJob, tell: Callable[[str], None]
+    ) -> None:
+        self.waiting: tuple[WaitingJob, ...] = ()
+        """The jobs that were not done at the last request that brought none."""
+        self._bot = bot
+        self._profiles = profiles
+        self._request = request
+        self._tell = tell
+        self._tasks: dict[str, asyncio.Task[None]] = {}
+        """The running jobs, by their leases."""
+        self._memories: dict[tuple[str, str], dict[type, Any]] = {}
+        self._told: set[str] = set()
+
+    async def run(self) -> None:
+        """Do jobs until this is cancelled, which stops them."""
+        try:
+            while True:
+                if not await self._take_job():
+                    await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
+        finally:
+            await self._stop_jobs()
+
+    async def run_until_idle(self, *, waits_for_coming: bool = False) -> bool:
+        """Do jobs until none runs and none is due, and return whether there was one."""
+        has_worked = False
+        deadline = time.monotonic() + MAX_WAIT_FOR_COMING_JOB_SECONDS
+        try:
+            while True:
+                if await self._take_job():
+                    has_worked = True
+                elif self._tasks:
+                    await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
+                    deadline = time.monotonic() + MAX_WAIT_FOR_COMING_JOB_SECONDS
+                elif waits_for_coming and any(job.is_coming for job in self.waiting) and time.monotonic() < deadline:
+                    await asyncio.sleep(HURRIED_POLL_SECONDS)
+                else:
+                    return has_worked
+        finally:
+            await self._stop_jobs()
+
+    async def sign_off(self) -> None:
+        """Tell the bot that it cannot count on this runner any more."""
+        with suppress(Outage, Misconfigured, UserMistake):
+            await self._bot.call(TAKE_JOB, TakeJob(runner=self._request.runner, stays=self._request.stays))
+
+    async def _take_job(self) -> bool:
+        """Ask for a job once, and return whether one has begun."""
+        offers = await self._profiles.list_offers(self.waiting)
+        request = replace(self._request, profiles=tuple(offers), held=tuple(self._tasks))
+        try:
+            answer = await self._bot.call_if_offered(TAKE_JOB, request)
+        except Outage:  # The process learns from its other calls that the bot refuses it.
+            return False
+        if answer is None:
+            self._tell_once(_OLD_BOT_MESSAGE)
+            answer = TakeResult()
+        if job := answer.job:
+            self._tasks[job.lease] = asyncio.create_task(self._do_job(job))
+            return True
+        self.waiting = answer.waiting
+        if not self._tasks:
+            keys = {(waiting.kind, waiting.subject) for waiting in self.waiting}
+            self._memories = {key: memory for key, memory in self._memories.items() if key in keys}
+        return False
+
+    async def _wait_for_jobs(self, seconds: float) -> None:
+        """Wait until a job ends, or for ``seconds``. Raises what a job has not handled."""
+        if not self._tasks:
+            await asyncio.sleep(seconds)
+            return
+        await asyncio.wait(self._tasks.values(), timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+        for lease in [lease for lease, task in self._tasks.items() if task.done()]:
+            self._tasks.pop(lease).result()
+
+    async def _stop_jobs(self) -> None:
+        await cancel_and_wait(*self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS)
+        self._tasks.clear()
+
+    async def _do_job(self, job: LeasedJob) -> None:
+        session = JobSession(self._bot, job, self._memories.setdefault((job.kind, job.subject), {}))
+        await session.keep_lease(self._run_code(session))
+
+    async def _run_code(self, session: JobSession) -> str:
+        """Run the code of the job's kind, and return the fault that has kept it from its end, if any."""
+        job = session.job
+        module = await asyncio.to_thread(import_module, f"{kinds.__name__}.{job.kind}")
+        mask: Callable[[str], str] = str
+        try:
+            async with self._profiles.open_parts(job.profile) as parts:
+                mask = parts.gather_secrets().mask
+                session.parts = parts
+                await module.run_job(session)
+        except (Outage, OSError, Misconfigured, UserMistake) as error:
+            fault = mask(str(error))
+            self._tell_once(f"{job.profile} cannot do its job for {job.subject} now: {fault}")
+            return fault
+        return ""
+
+    def _tell_once(self, words: str) -> None:
+        if words not in self._told:
+            self._told.add(words)
+            self._tell(words)

@@ -1,0 +1,31 @@
+"""Describes a profile for a request for jobs."""
+
+import pkgutil
+from collections.abc import Iterable
+
+import msgspec
+
+from bot.features.runs.arguments import ProfileLimits
+from bot.features.runs.jobs.arguments import OfferedProfile, OfferedReviewer
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.jobs import kinds
+
+ALL_KINDS = tuple(module.name for module in pkgutil.iter_modules(kinds.__path__))
+
+
+def offer_profile(
+    profile: AgentLaunchProfile, job_kinds: Iterable[str] = ALL_KINDS, *, reviews_plans: bool = False
+) -> OfferedProfile:
+    reviewer = profile.reviewer_profile if reviews_plans else None
+    return OfferedProfile(
+        name=profile.name,
+        kinds=tuple(job_kinds),
+        limits=_read_limits(profile),
+        has_wrapper=profile.has_wrapper,
+        patterns=profile.list_test_patterns(),
+        reviewer=OfferedReviewer(reviewer.name, _read_limits(reviewer), reviewer.has_wrapper) if reviewer else None,
+    )
+
+
+def _read_limits(profile: AgentLaunchProfile) -> ProfileLimits:
+    return msgspec.convert({**profile.limits}, ProfileLimits)

@@ -1,0 +1,122 @@
+"""Keeps the lease of one job while its code runs, and reports its results and what its agent uses."""
+
+import asyncio
+from collections.abc import AsyncIterator, Coroutine
+from contextlib import asynccontextmanager, closing, suppress
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.runs.arguments import MAX_OUTPUT_CHARS
+from bot.features.runs.jobs.arguments import LeasedJob, ReportJob, ReportResult
+from bot.features.runs.operations import REPORT_JOB
+from bot.record.plain import from_plain, to_plain
+from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, BotConnection
+from bot.system.tasks import cancel_and_wait, wait_for
+
+if TYPE_CHECKING:
+    from bot.runner.folder import IssueFiles
+    from bot.runner.parts import RunnerParts
+    from bot.runner.reading.agent import ReadingAgent
+
+Order = TypeVar("Order")
+Memory = TypeVar("Memory")
+
+ORDER_POLL_SECONDS = 0.1
+LOCK_POLL_SECONDS = 0.5
+MAX_FAILED_REPORTS = 60
+"""After this many reports in a row that do not reach the bot, a job stops, since nobody counts what it uses."""
+
+
+class JobSession:
+    """One job under its lease. ``memory`` is what this process keeps between the tries of that job."""
+
+    parts: "RunnerParts"
+    """What the job works with. It is set before the job's code runs."""
+
+    def __init__(self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any]) -> None:
+        self.job = job
+        self._bot = bot
+        self._order = job.order
+        self._memory = memory
+        self._agent: ReadingAgent | None = None
+
+    def read_order(self, order_type: type[Order]) -> Order:
+        """Return the current order. Raises Misconfigured if it is of a version that this runner does not know."""
+        try:
+            return from_plain(order_type, self._order.content)
+        except ValueError as error:
+            raise Misconfigured(f"the bot is another version of ecos ({error}): upgrade both") from None
+
+    def recall(self, memory_type: type[Memory]) -> Memory:
+        """Return what the earlier tries of this job have left in an object of ``memory_type``, or a new one."""
+        memory: Memory = self._memory.setdefault(memory_type, memory_type())
+        return memory
+
+    def count_agent(self, agent: "ReadingAgent") -> None:
+        """Report the time and the cost of ``agent`` from now on."""
+        self._agent = agent
+
+    async def report(self, result: object) -> bool:
+        """Report ``result`` of the current order, and return whether it counts. This waits out an outage."""
+        answer = await self._bot.call_if_offered(REPORT_JOB, self._build_report(result))
+        return answer is not None and answer.is_recorded
+
+    async def wait_for_order(self) -> bool:
+        """Wait until the bot has a new order, and return False if the job has ended instead."""
+        while (answer := await self._bot.call_if_offered(REPORT_JOB, self._build_report())) and answer.may_go_on:
+            if answer.order:
+                self._order = answer.order
+                return True
+            await asyncio.sleep(ORDER_POLL_SECONDS)
+        return False
+
+    @asynccontextmanager
+    async def use_files(self, files: "IssueFiles") -> AsyncIterator[None]:
+        """Wait until no other process uses ``files``. A runner that has lost its lease may not know that yet."""
+        self.parts.folder.create_subfolders()
+        while not (lock := files.try_lock()):  # noqa: ASYNC110 nothing signals the end of another process's lock
+            await asyncio.sleep(LOCK_POLL_SECONDS)
+        with closing(lock):
+            yield
+
+    async def keep_lease(self, work: Coroutine[Any, Any, str]) -> None:
+        """Run ``work``, which returns its fault, until it ends or the bot stops it. Then end the lease."""
+        task = asyncio.create_task(work)
+        fault = ""
+        try:
+            if await self._renew_until_done(task):
+                fault = task.result()
+        finally:
+            await cancel_and_wait(task, repeat_seconds=5)
+            last_report = self._build_report(is_last=True, fault=fault[:MAX_OUTPUT_CHARS])
+            with suppress(Outage, Misconfigured, UserMistake, TimeoutError):  # The lease then expires.
+                await wait_for(self._bot.call_with_retry(REPORT_JOB, last_report), LAST_REPORT_TIMEOUT_SECONDS)
+
+    async def _renew_until_done(self, task: asyncio.Task[str]) -> bool:
+        failed_reports = 0
+        while failed_reports < MAX_FAILED_REPORTS:
+            await asyncio.wait([task], timeout=REPORT_INTERVAL_SECONDS)
+            if task.done():
+                break
+            try:
+                answer = await self._bot.call(REPORT_JOB, self._build_report())
+            except Outage:
+                failed_reports += 1
+                continue
+            except (Misconfigured, UserMistake):  # The token is revoked.
+                answer = ReportResult()
+            if not answer.may_go_on:
+                break
+            failed_reports = 0
+        return task.done()
+
+    def _build_report(self, result: object = None, *, is_last: bool = False, fault: str = "") -> ReportJob:
+        return ReportJob(
+            lease=self.job.lease,
+            order_number=self._order.number,
+            result=to_plain(result),
+            seconds=self._agent.seconds_used if self._agent else 0,
+            dollars=self._agent.dollars_to_charge if self._agent else 0,
+            is_last=is_last,
+            fault=fault,
+        )

@@ -1,0 +1,42 @@
+"""Prepares the first use of a profile by the operator. ``tell`` prints a sentence for the user."""
+
+from collections.abc import Callable
+
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import ENROLL, LIST, SET
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.connection import BotConnection
+from bot.runner.folder import Folder
+from bot.system.terminal import substitute_program_name
+
+DEFAULT_DAILY_MINUTES = 240
+NO_SANDBOX_WARNING = (
+    "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
+    "credentials. To prevent that, run the agent in a container or in bubblewrap:\n"
+    "see docs/reference/profiles.md#wrap-the-agent"
+)
+
+
+async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: Callable[[str], None]) -> None:
+    """Register ``profile`` with the default daily limit, unless it has its own or the bot already knows it.
+
+    A known profile keeps its limits, even if the user has removed the daily one. Raises Outage.
+    """
+    agent = profile.name
+    is_known = any(row.name == agent for row in (await bot.call(LIST, runs.List())).profiles)
+    await bot.call(ENROLL, runs.Enroll(agent))
+    if is_known or "daily_minutes" in profile.limits:
+        return
+    await bot.call(SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES)))
+    tell(
+        substitute_program_name(
+            f"{agent} works at most {DEFAULT_DAILY_MINUTES} minutes a day. "
+            f"`ecos run set {agent} --daily-minutes N` changes that."
+        )
+    )
+
+
+def warn_of_missing_wrapper(profile: AgentLaunchProfile, folder: Folder, tell: Callable[[str], None]) -> None:
+    """Tell the user once what an agent without a wrapper can read. Raises OSError."""
+    if not profile.has_wrapper and folder.record_wrapper_warning(profile.name):
+        tell(NO_SANDBOX_WARNING.format(name=profile.name))
