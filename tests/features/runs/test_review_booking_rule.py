@@ -3,9 +3,10 @@
 import pytest
 
 from bot.features.runs.facts import EndCalled
-from bot.features.runs.readings.facts import LOG_INTERVAL, MAX_READING_TIME
-from bot.features.runs.readings.review_facts import ReviewStartCalled, ReviewUseCalled
-from bot.features.runs.readings.review_rules import (
+from bot.features.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
+from bot.features.runs.reviews.rules import (
+    LOG_INTERVAL,
+    MAX_READING_TIME,
     MAX_REVIEWS_PER_ATTEMPT,
     ReviewRefusal,
     book_review,
