@@ -33,7 +33,7 @@ from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHE
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
-from bot.runner.libraries.surroundings import preview_siblings
+from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
@@ -288,56 +288,13 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()
         jobs = [
-            await _describe_planned_job(parts, job, cast("ContextReport", context))
+            await describe_planned_job(parts, job, cast("ContextReport", context))
             for job, context in zip(preview.jobs, preview.contexts, strict=True)
         ]
         lines = [line for job in jobs for line in _render_planned_job(job)]
         show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
         parts.check_programs()
     return EXIT_OK
-
-
-class PlannedJob(TypedDict):
-    """What a dry run says of one job."""
-
-    item: str
-    title: str
-    attempt: int
-    workspace: Path
-    branch: str
-    setup: list[Sequence[str]]
-    command: Sequence[str]
-    test: list[Sequence[str]]
-    setup_folders: list[str]
-    """The folder of each command of ``setup``. The root's is empty."""
-    test_folders: list[str]
-    prompt: str
-
-
-async def _describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> PlannedJob:
-    """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
-    workspace = await parts.get_workspace(job)
-    siblings = await preview_siblings(parts, job, workspace)
-    folders = tuple(sorted(workspace.path.with_name(sibling.name) for sibling in siblings))
-    launch = replace(parts.build_launch_job(job, workspace), siblings=folders)
-    profile = parts.profile
-    return {
-        "item": job.item,
-        "title": job.title,
-        "attempt": job.attempt,
-        "workspace": workspace.path,
-        "branch": workspace.branch,
-        "setup": [
-            launch.prepare_for(setup).wrap_command(setup.words) for setup in profile.setup_commands_for(job.repository)
-        ],
-        "command": launch.build_agent_command(),
-        "test": [
-            launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(job.repository)
-        ],
-        "setup_folders": [setup.folder for setup in profile.setup_commands_for(job.repository)],
-        "test_folders": [test.folder for test in profile.test_commands_for(job.repository)],
-        "prompt": parts.build_prompt(job, context, siblings=siblings),
-    }
 
 
 def _format_commands(commands: Sequence[Sequence[str]], folders: Sequence[str]) -> Iterator[str]:

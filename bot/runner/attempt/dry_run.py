@@ -1,0 +1,54 @@
+"""Says how an attempt would start, for ``ecos run --dry-run``. It makes no workspace, and starts nothing."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import TypedDict
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs import arguments as runs
+from bot.runner.libraries.surroundings import preview_siblings
+from bot.runner.parts import RunnerParts
+
+
+class PlannedJob(TypedDict):
+    """What a dry run says of one job."""
+
+    item: str
+    title: str
+    attempt: int
+    workspace: Path
+    branch: str
+    setup: list[Sequence[str]]
+    command: Sequence[str]
+    test: list[Sequence[str]]
+    setup_folders: list[str]
+    """The folder of each command of ``setup``. The root's is empty."""
+    test_folders: list[str]
+    prompt: str
+
+
+async def describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> PlannedJob:
+    """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
+    workspace = await parts.get_workspace(job)
+    siblings = await preview_siblings(parts, job, workspace)
+    folders = tuple(sorted(workspace.path.with_name(sibling.name) for sibling in siblings))
+    launch = replace(parts.build_launch_job(job, workspace), siblings=folders)
+    profile = parts.profile
+    return {
+        "item": job.item,
+        "title": job.title,
+        "attempt": job.attempt,
+        "workspace": workspace.path,
+        "branch": workspace.branch,
+        "setup": [
+            launch.prepare_for(setup).wrap_command(setup.words) for setup in profile.setup_commands_for(job.repository)
+        ],
+        "command": launch.build_agent_command(),
+        "test": [
+            launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(job.repository)
+        ],
+        "setup_folders": [setup.folder for setup in profile.setup_commands_for(job.repository)],
+        "test_folders": [test.folder for test in profile.test_commands_for(job.repository)],
+        "prompt": parts.build_prompt(job, context, siblings=siblings),
+    }
