@@ -92,7 +92,7 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
     """Return the verdicts that the push changes, by the numbers of their issues."""
     commits = _list_commits(job, report)
     verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
-    # No chore may have renewed the description since a person's push.
+    # No job may have renewed the description since a person's push.
     stale = {row.issue for row in commits if row.precedes_foreign_commit}
     return {
         issue: verdict

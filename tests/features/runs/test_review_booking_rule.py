@@ -10,7 +10,7 @@ from bot.features.runs.reviews.rules import (
     MAX_REVIEWS_PER_ATTEMPT,
     ReviewRefusal,
     book_review,
-    build_lost_review_charge,
+    charge_lost_review,
     decide_review_call,
 )
 from bot.features.runs.rules import decide_runner_call
@@ -99,7 +99,8 @@ def test_attempt_gets_a_limited_number_of_reviews(earlier, is_booked):
     ],
 )
 def test_lost_review_is_charged_the_most_that_it_can_have_used(fields, charge):
-    assert build_lost_review_charge(replace(REVIEW, **fields), NOW) == ReviewCharge("judge", *charge)
+    [charged] = charge_lost_review(PROFILE, book(review=replace(REVIEW, **fields)), NOW)
+    assert charged.charge == ReviewCharge("judge", *charge)
 
 
 @pytest.mark.parametrize(
