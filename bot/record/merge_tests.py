@@ -34,6 +34,8 @@ class MergeTestOffer:
     """Whether the process has only an agent's token, and so is not known to be the operator's."""
     has_wrapper: bool | None = None
     """Whether the profile runs its programs in a wrapper, if that is known."""
+    takes_all_jobs: bool = False
+    """Whether the token of a remote process was granted the jobs of others."""
 
     def covers(self, repository: str) -> bool:
         return self.find_pattern(repository).has_tests

@@ -10,7 +10,7 @@ from bot.features.merging.before_plan import fetch_commits_before_plan
 from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.dependencies import select_prerequisites
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
-from bot.features.merging.testers import may_test_before_merge
+from bot.features.merging.testers import must_test_later
 from bot.frozen import replace
 from bot.github.pulls import Send
 from bot.state.feature_tables.merge_tests import (
@@ -40,7 +40,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     if candidate.ignores_checks or not pinned.test_plan.profile:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
-    if not all(may_test_before_merge(pinned.test_plan.profile, other, state) for other in unmerged):
+    if must_test_later(pinned, unmerged, state):
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
         return None  # Its pins hold the merge, and may bring another head.

@@ -1,9 +1,12 @@
-"""Decides which profile will test the merge of a pull request, or why none will. Pure."""
+"""Decides whether the merge of a pull request gets a test, and whose job that is. Pure."""
 
 from collections.abc import Iterator, Sequence
 
 from bot.features.merging.selection import is_by_outsider
 from bot.frozen import replace
+from bot.orchestrator.jobs.job import Job, Taker
+from bot.orchestrator.jobs.pull_jobs import describe_pull_job, find_code_origin
+from bot.orchestrator.jobs.rights import JobObstacle, find_job_obstacle
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
@@ -14,12 +17,15 @@ from bot.state.feature_tables.repairs import get_repair_state, is_open_same_repo
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
+MERGE_TEST_KIND = "merge_test"
+
 
 def plan_merge_test(
     pull: IssueId, head: str, state: State, *, is_trusted: bool, own_offers: Sequence[MergeTestOffer] = ()
 ) -> MergeTestPlan:
-    """Return who will test the merge of ``pull`` at ``head`` if something has moved.
+    """Return whose job it is to test the merge of ``pull`` at ``head`` if something has moved.
 
+    Work that had a test gets one, whether or not a runner is there. Any other needs an offer.
     ``is_trusted`` says that it comes from a branch of its own repository, and that its author may write there.
     ``own_offers`` are those of the command that asks for the merge.
     """
@@ -28,23 +34,52 @@ def plan_merge_test(
     results = get_pull_tests(pull, state).results
     if results and results[-1].only_in_workspace:
         return MergeTestPlan(untested=UntestedReason.WORKSPACE)
-    stored = MERGE_TEST_OFFERS.of(state)
-    all_offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
-    offers = [offer for offer in all_offers if _may_test(offer, pull, state)]
-    maker = get_repair_state(pull, state).maker
-    wrappers = {offer.has_wrapper for offer in all_offers if offer.profile == maker}
-    is_unwrapped = False in wrappers and True not in wrappers
     repository = str(state.repositories[pull.repo].snapshot.name)
-    for offer in offers:
-        if offer.covers(repository):
-            # The command that asks has just read the profile. A stored offer may be of a runner that has crashed.
-            digest = _join_digests(offer.profile, repository, own_offers) or _join_digests(
-                offer.profile, repository, offers
-            )
-            gap = find_last_gap(pull, head, state)
-            return MergeTestPlan(offer.profile, is_unwrapped=is_unwrapped, gap=gap, commands_digest=digest)
-    reason = UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER
-    return MergeTestPlan(untested=reason, is_unwrapped=is_unwrapped)
+    stored = MERGE_TEST_OFFERS.of(state)
+    offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
+    if results:
+        maker = get_repair_state(pull, state).maker
+        profile = maker if _has_vouched_for(maker, pull, state) else results[-1].profile
+    else:
+        offers = tuple(offer for offer in offers if _is_offer_for(offer, pull, state))
+        profile = next((offer.profile for offer in offers if offer.covers(repository)), "")
+    if not profile:
+        return MergeTestPlan(untested=UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER)
+    # The command that asks has just read the profile. A stored offer may be of a runner that has crashed.
+    digest = _join_digests(profile, repository, own_offers) or _join_digests(profile, repository, offers)
+    return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest)
+
+
+def describe_test_job(pull: IssueId, profile: str, state: State, dependencies: Sequence[IssueId] = ()) -> Job:
+    """Describe the job of ``profile`` that tests the merge of ``pull`` after those of its ``dependencies``."""
+    job = describe_pull_job(MERGE_TEST_KIND, pull, profile, state, dependencies)
+    return replace(job, needs_grant=not _has_vouched_for(profile, pull, state))
+
+
+def _has_vouched_for(profile: str, pull: IssueId, state: State) -> bool:
+    """Return whether ``profile`` has made ``pull`` and reported a pass for it."""
+    has_passed = any(result.profile == profile for result in get_pull_tests(pull, state).results)
+    return has_passed and get_repair_state(pull, state).maker == profile
+
+
+def _is_offer_for(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
+    """Return whether the runner of ``offer`` would get the test of ``pull``, which has had none."""
+    agent = find_agent_by_name(offer.profile, state)
+    maker = get_repair_state(pull, state).maker
+    # A runner's work stays with its profile, since nothing says which commands suit it.
+    if agent is None or (maker != offer.profile and maker in PROFILE_ACCOUNTS.of(state)):
+        return False
+    taker = replace(
+        _imagine_taker(offer.profile, is_remote=offer.is_remote),
+        works=frozenset(find_agent_repositories(agent, state)),
+        takes_all_jobs=offer.takes_all_jobs,
+    )
+    return find_job_obstacle(describe_test_job(pull, offer.profile, state), taker) is None
+
+
+def _imagine_taker(profile: str, *, is_remote: bool) -> Taker:
+    kinds = frozenset([MERGE_TEST_KIND])
+    return Taker(agent=profile, runner="", profile=profile, kinds=kinds, works=frozenset(), is_operators=not is_remote)
 
 
 def _join_digests(profile: str, repository: str, offers: Sequence[MergeTestOffer]) -> str:
@@ -64,22 +99,41 @@ def find_last_gap(pull: IssueId, head: str, state: State) -> MergeTestGap | None
     return MergeTestGap(result.unchecked_commands) if result and result.unchecked_commands else None
 
 
-def may_test_before_merge(profile: str, dependency: PinnedPull, state: State) -> bool:
-    """Return whether a test with ``profile`` may run the code of the unmerged ``dependency``."""
-    plan = dependency.test_plan
-    if plan.untested is UntestedReason.UNTRUSTED:
-        return False
-    return plan.is_unwrapped or _may_run_code(profile, dependency.pull, state)
-
-
 def mark_late_tests(pulls: Sequence[PinnedPull], state: State) -> Iterator[PinnedPull]:
-    """Yield ``pulls``, with a mark on those that can be tested only after a dependency is merged."""
+    """Yield ``pulls``, with a mark on those that can be tested only after their dependencies are merged."""
     for pinned in pulls:
-        profile = pinned.test_plan.profile
-        comes_late = bool(profile) and any(
-            pinned.pull in other.dependents and not may_test_before_merge(profile, other, state) for other in pulls
-        )
+        dependencies = [other for other in pulls if pinned.pull in other.dependents]
+        comes_late = bool(pinned.test_plan.profile) and _is_code_refused(pinned, dependencies, state)
         yield replace(pinned, test_plan=replace(pinned.test_plan, comes_late=comes_late))
+
+
+def must_test_later(pinned: PinnedPull, unmerged: Sequence[PinnedPull], state: State) -> bool:
+    """Return whether the test of ``pinned`` comes only after the merge of one of its ``unmerged`` dependencies."""
+    if pinned.test_plan.comes_late:
+        return _is_code_refused(pinned, unmerged, state)
+    # The list has announced an early test. If that needs a wrapper now, its job waits for one.
+    return _has_untrusted_code(unmerged)
+
+
+def _has_untrusted_code(pulls: Sequence[PinnedPull]) -> bool:
+    return any(pinned.test_plan.untested is UntestedReason.UNTRUSTED for pinned in pulls)
+
+
+def _is_code_refused(pinned: PinnedPull, dependencies: Sequence[PinnedPull], state: State) -> bool:
+    """Return whether the tester of ``pinned``, as it was last seen, would be refused the code of ``dependencies``."""
+    if not dependencies or _has_untrusted_code(dependencies):
+        return bool(dependencies)
+    profile = pinned.test_plan.profile
+    pulls = [other.pull for other in dependencies]
+    job = describe_test_job(pinned.pull, profile, state, pulls)
+    last_seen = find_code_origin(profile, [pinned.pull, *pulls], state)
+    taker = replace(
+        _imagine_taker(profile, is_remote=last_seen.is_remote),
+        works=job.repos,
+        takes_all_jobs=True,
+        has_wrapper=bool(last_seen.was_wrapped),
+    )
+    return find_job_obstacle(job, taker) is JobObstacle.WRAPPER
 
 
 def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
@@ -91,27 +145,3 @@ def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
         case _:
             is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
             return plan_merge_test(pull, head, state, is_trusted=is_trusted)
-
-
-def _may_run_code(profile: str, pull: IssueId, state: State) -> bool:
-    """Return whether ``profile`` may run the unmerged code of ``pull``.
-
-    What a runner's agent wrote runs only with its own profile, since another may lack the wrapper.
-    """
-    maker = get_repair_state(pull, state).maker
-    return maker == profile or maker not in PROFILE_ACCOUNTS.of(state)
-
-
-def has_vouched_for(profile: str, pull: IssueId, state: State) -> bool:
-    """Return whether ``profile`` has made ``pull`` and reported a pass for it. An agent's token tests nothing else."""
-    has_passed = any(result.profile == profile for result in get_pull_tests(pull, state).results)
-    return has_passed and get_repair_state(pull, state).maker == profile
-
-
-def _may_test(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
-    agent = find_agent_by_name(offer.profile, state)
-    if agent is None or pull.repo not in find_agent_repositories(agent, state):
-        return False
-    if offer.is_remote:
-        return has_vouched_for(offer.profile, pull, state)
-    return _may_run_code(offer.profile, pull, state)

@@ -95,7 +95,7 @@ class MergeTestPlan:
     profile: str = ""
     untested: UntestedReason | None = None
     is_unwrapped: bool = False
-    """Whether the profile that made the pull request would test it without a wrapper, so that any other may too."""
+    """Unused. It is in the requests of earlier releases."""
     comes_late: bool = False
     """Whether the test waits for the merge of a dependency whose code ``profile`` may not run."""
     gap: MergeTestGap | None = None

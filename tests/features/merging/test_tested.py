@@ -9,7 +9,7 @@ from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.base_queue import MAX_TURN
 from bot.features.merging.tested_texts import describe_failures
-from bot.features.merging.testers import has_vouched_for
+from bot.features.merging.testers import describe_test_job
 from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.merge_test_arguments import ReportedFiles, ReportMergeTest
@@ -370,7 +370,21 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     request_merge(harness, harness.plan)
 
     assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
-    assert not has_vouched_for(PROFILE, harness.get_item_id(f"WAZAA#{run_harness.NUMBER}"), harness.state)
+    assert describe_test_job(harness.get_item_id(f"WAZAA#{run_harness.NUMBER}"), PROFILE, harness.state).needs_grant
+
+
+@pytest.mark.parametrize("has_moved", [True, False])
+def test_work_that_had_a_test_waits_for_that_of_its_merge_without_any_runner_or_offer(has_moved):
+    harness = run_harness.RunHarness(store=build_store())
+    job, passed = open_tested_pull(harness)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
+    if has_moved:
+        harness.act(acts.WriteFile("anna", run_harness.WAZAA, "other.py", "1"))
+
+    request_merge(harness, harness.plan)
+
+    [row] = harness.ask(ListMerge(harness.plan)).request
+    assert (row.stage, row.tester) == ("waiting" if has_moved else "merged", run_harness.PROFILE)
 
 
 @pytest.mark.parametrize("wrappers", [[], [False], [True], [False, True]])

@@ -6,12 +6,11 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.merging.dependencies import list_issues_of_pull
-from bot.features.merging.testers import has_vouched_for
+from bot.features.merging.testers import MERGE_TEST_KIND, describe_test_job
 from bot.features.runs import merge_test_arguments as types
 from bot.features.runs.merge_test_facts import MergeTestCalled
 from bot.features.runs.service.commit_results import build_unchecked_commands
 from bot.features.runs.service.jobs.kind import JobKind
-from bot.features.runs.service.jobs.pull_jobs import describe_pull_job
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, TestedCommands
@@ -31,7 +30,7 @@ from bot.vocabulary import Index, IssueId, RepoId
 
 
 class MergeTestJobs(JobKind[types.ReportMergeTest]):
-    name = "merge_test"
+    name = MERGE_TEST_KIND
     result_type = types.ReportMergeTest
 
     def list_jobs(self, view: JobView) -> Iterator[Job]:
@@ -39,11 +38,10 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         for pull, (request, pinned, order) in _map_due_tests(state).items():
             plan = pinned.test_plan
             dependencies = [other for other, _ in order.heads[:-1]]
-            job = describe_pull_job(self.name, pull, plan.profile, state, dependencies)
+            job = describe_test_job(pull, plan.profile, state, dependencies)
             repository = str(state.repositories[pull.repo].snapshot.name)
             yield replace(
                 job,
-                needs_grant=not has_vouched_for(plan.profile, pull, state),
                 commands=job.commands or TestedCommands(repository, plan.commands_digest),
                 version=repr((request.entry, order)),
             )

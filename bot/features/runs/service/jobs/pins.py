@@ -9,11 +9,11 @@ from bot.features.runs import pin_arguments as types
 from bot.features.runs.pin_facts import PinsCalled
 from bot.features.runs.service.commit_results import build_commit_result
 from bot.features.runs.service.jobs.kind import JobKind
-from bot.features.runs.service.jobs.pull_jobs import describe_pull_job
 from bot.features.runs.service.questions import get_item_language
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
+from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge

@@ -11,12 +11,12 @@ from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.service.jobs import plan_review_material as material
 from bot.features.runs.service.jobs.kind import JobKind
-from bot.features.runs.service.jobs.pull_jobs import find_code_origin
 from bot.features.runs.service.questions import get_item_language
 from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
+from bot.orchestrator.jobs.pull_jobs import find_code_origin
 from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.state.feature_tables.attempts import AGENT_RUNS, ProfilePause, find_job_booking, get_profile_account

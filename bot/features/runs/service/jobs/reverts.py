@@ -7,11 +7,11 @@ from bot.features.runs.drop_arguments import ReportRevert, RevertJob
 from bot.features.runs.drops.facts import RevertCalled
 from bot.features.runs.service.commit_results import build_commit_result
 from bot.features.runs.service.jobs.kind import JobKind
-from bot.features.runs.service.jobs.pull_jobs import describe_pull_job
 from bot.features.runs.service.questions import get_item_language
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
+from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
 from bot.state.feature_tables.joint_runs import has_state, list_pull_members

@@ -58,7 +58,9 @@ def name_offer(agent: str, runner: str, *, is_operators: bool) -> str:
 def build_offer(taker: Taker) -> MergeTestOffer | None:
     is_remote = not taker.is_operators
     has_wrapper = taker.has_wrapper or is_remote  # Only the operator can say that code needs none.
-    return MergeTestOffer(taker.agent, taker.patterns, is_remote, has_wrapper) if taker.patterns else None
+    if not taker.patterns:
+        return None
+    return MergeTestOffer(taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs)
 
 
 async def store_offer(calls: Calls, name: str, offer: MergeTestOffer | None) -> bool:

@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.features.runs.limits import has_running_attempt
 from bot.features.runs.service.jobs.kind import JobKind, build_view
-from bot.features.runs.service.jobs.pull_jobs import describe_pull_job
 from bot.features.runs.verdicts.arguments import VerdictJob
 from bot.features.runs.verdicts.marks import CUT_LINE, find_unedited_verdict
 from bot.features.runs.verdicts.rule import IssueVerdict, JudgedCommit, VerdictCause, VerdictReason, judge_issue
@@ -14,6 +13,7 @@ from bot.features.runs.verdicts.wording import word_reason, word_verdict
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
+from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import is_awaiting_merge
