@@ -1,5 +1,7 @@
 """What the holder of a token may call, see and work on."""
 
+from pathlib import Path
+
 import pytest
 
 from bot.api.calls import OperationRunner
@@ -9,10 +11,11 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.tools.arguments import Ask
 from bot.features.runs.arguments import ListSiblings
 from bot.features.runs.pin_arguments import ListPrivateDependencies
-from bot.features.runs.service.handlers import _build_agent_caller
+from bot.features.runs.service.agent_callers import build_agent_caller
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.frozen import replace
 from bot.messaging.tokens import OPERATOR_GRANT
+from bot.operations import OPERATIONS
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import AGENTS
@@ -148,7 +151,7 @@ async def test_agent_is_refused_an_issue_that_is_hidden_or_not_its_own(grant, re
 @pytest.mark.parametrize(("grant", "agent"), [(AGENT_GRANT, "coder"), (OPERATOR_GRANT, "other")])
 async def test_only_the_terminal_acts_as_the_profile_that_it_names(grant, agent):
     harness = AccessHarness(build_state(*build_agent_rows(), agents=(Agent("other"),)))
-    caller = await _build_agent_caller(await harness.build_caller(grant), "other")
+    caller = await build_agent_caller(await harness.build_caller(grant), "other")
     assert (caller.holder.agent, caller.for_terminal) == (agent, grant == OPERATOR_GRANT)
 
 
@@ -231,3 +234,15 @@ async def test_nobody_has_a_role_where_ecos_is_not_installed_or_cannot_reach():
 
     assert [await harness.access.fetch_role(ANNA, repo) for repo in (API, WEB, 77)] == [Permission.NONE] * 3
     assert WEB not in (await harness.build_caller(OPERATOR_GRANT)).sees
+
+
+def test_no_operation_is_open_to_other_tokens_than_the_public_surface_lists():
+    grants = {
+        "terminal": OPERATOR_GRANT,
+        "agent": AGENT_GRANT,
+        "worker": WORKER_GRANT,
+        "reader": ApiTokenGrant("reader"),
+    }
+    for line in (Path(__file__).parents[1] / "promises/surface/rights.txt").read_text("utf-8").splitlines():
+        name, holder, outcome = line.replace(":", "").split(" ", 2)
+        assert has_right(grants[holder], OPERATIONS[name].right) is (outcome == "allowed"), line

@@ -33,15 +33,10 @@ GRAMMAR = build_grammar_settings(aliases=("FLUENCE", "WAZAA"))
 
 # Said twice on purpose, here and in the row, so that no right slips. Those of a new feature stand in its conversations.
 RIGHTS = {
-    "link": Permission.TRIAGE,
-    "unlink": Permission.TRIAGE,
-    "confirm": Permission.TRIAGE,
-    "docs": Permission.TRIAGE,
-    "approve": Permission.WRITE,
-    "reject": Permission.WRITE,
-    "mute": Permission.MAINTAIN,
-    "unmute": Permission.MAINTAIN,
-    "adopt": Permission.MAINTAIN,
+    **dict.fromkeys(("link", "unlink", "confirm", "track", "untrack", "docs", "research", "split"), Permission.TRIAGE),
+    **dict.fromkeys(("claim", "release", "done", "stop", "repair", "approve-text", "session"), Permission.TRIAGE),
+    **dict.fromkeys(("approve", "reject", "drop", "waive", "unwaive", "merge"), Permission.WRITE),
+    **dict.fromkeys(("mute", "unmute", "adopt", "digest"), Permission.MAINTAIN),
     "doctor": Permission.MAINTAIN,  # it only answers, but how ecos is set up is not for everybody
 }
 

@@ -95,7 +95,7 @@ async def test_transcript_needs_write_rights_and_all_code_that_the_run_was_given
 
 async def is_refused(action, user, roles, state=None, **settings):
     viewer, parts = await build_viewer(user, roles, state, **settings)
-    form = {"item": "acme/api/1", "profile": "coder"}
+    form = {"item": "acme/api/1", "review": "acme/api/1", "profile": "coder"}
     with suppress(Submitted, UserMistake):
         try:
             await FORM_HANDLERS[f"/actions/{action}"](viewer, Request(parts, {}, {}, form))
@@ -104,10 +104,17 @@ async def is_refused(action, user, roles, state=None, **settings):
     return False
 
 
-@pytest.mark.parametrize("action", ["stop", "release", "answer", "confirm", "track", "split", "changes"])
+@pytest.mark.parametrize("action", ["stop", "release", "answer", "confirm", "track", "split", "changes", "close-plan"])
 @pytest.mark.parametrize("role", ["read", "triage"])
 async def test_form_about_an_issue_needs_triage_rights(action, role):
     assert await is_refused(action, ANNA, {API: role}) is (role == "read")
+
+
+@pytest.mark.parametrize(
+    ("action", "role"), [("approve", "triage"), ("reject", "triage"), ("drop", "triage"), ("adopt", "write")]
+)
+async def test_form_that_needs_more_than_triage_rights_is_refused_just_below_its_role(action, role):
+    assert await is_refused(action, ANNA, {API: role}, operators=("anna",))
 
 
 @pytest.mark.parametrize(("role", "operators"), [("admin", ()), ("read", ("anna",))])

@@ -2,6 +2,10 @@
 
 import pytest
 
+from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.holds.answers import track_answers
+from bot.features.drafts.inbounds import DraftJudged
+from bot.features.drafts.rule import _decide_reaction
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.situation import build_situation, build_text_request
@@ -17,6 +21,7 @@ from bot.runner.publishing.disarm import disarm_text, quote_disarmed
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
+from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
 from bot.vocabulary import HOUR, Permission
 from tests.state import harness
 from tests.state.harness import ANNA, API, APP, BOB, BOT, DOCS, INSTALLATION, ISSUE, NOW, apply_facts, build_state
@@ -48,14 +53,10 @@ def lower(role):
 @pytest.mark.parametrize(
     ("role", "command"),
     [
-        (role, command)
-        for role, commands in {
-            Permission.READ: ("status",),
-            Permission.TRIAGE: ("claim", "release", "done", "stop", "repair", "approve-text", "track", "split"),
-            Permission.WRITE: ("approve", "reject", "drop", "merge"),
-            Permission.MAINTAIN: ("mute", "adopt"),
-        }.items()
-        for command in commands
+        (Permission.READ, "status"),
+        (Permission.TRIAGE, "stop"),
+        (Permission.WRITE, "approve"),
+        (Permission.MAINTAIN, "mute"),
     ],
 )
 def test_command_is_refused_just_below_its_role(role, command):
@@ -68,6 +69,7 @@ def test_command_is_refused_just_below_its_role(role, command):
     [
         *((Permission.TRIAGE, name) for name in ("claim", "release", "done", "stop", "repair", "track", "split")),
         (Permission.WRITE, "drop"),
+        (Permission.MAINTAIN, "docs link-theory --auto-update --issue"),
     ],
 )
 def test_command_on_an_item_of_another_repository_needs_its_role_there(role, command):
@@ -137,3 +139,26 @@ def test_button_of_the_dashboard_needs_the_role_of_its_command_or_the_operators_
     situation = harness.build_situation(build_state(), {(ANNA, API): role})
     decision = handle_commands(DashboardCommandSubmitted(ISSUE, by, ("stop",)), situation)
     assert (ISSUE in AGENT_RUNS.of(apply_facts(situation.known, decision.facts))) is is_carried_out
+
+
+@pytest.mark.parametrize(
+    ("by", "role", "shown", "is_answered"),
+    [
+        (ANNA, Permission.TRIAGE, "question", True),
+        (ANNA, Permission.TRIAGE, "earlier", False),
+        (ANNA, Permission.READ, "question", False),
+        (BOT, Permission.ADMIN, "question", False),
+    ],
+)
+def test_only_a_person_with_triage_rights_answers_the_question_that_they_saw(by, role, shown, is_answered):
+    state = build_state((QUESTIONS, ISSUE, (AgentQuestion(ClaimHolder("coder"), NOW, "question"),)))
+    decision = track_answers(
+        AnswerSubmitted(ISSUE, by, shown, "answer"), harness.build_situation(state, {(by, API): role})
+    )
+    assert (find_open_question(ISSUE, apply_facts(state, decision.facts)) is None) is is_answered
+
+
+@pytest.mark.parametrize(("by", "role"), [(ANNA, Permission.TRIAGE), (BOT, Permission.ADMIN)])
+def test_reaction_of_a_bot_or_of_somebody_without_write_rights_decides_no_draft(by, role):
+    situation = harness.build_situation(build_state(), {(by, API): role})
+    assert not _decide_reaction(DraftJudged("draft", ISSUE, by, approves=False, at=NOW), situation).facts

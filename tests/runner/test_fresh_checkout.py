@@ -33,6 +33,7 @@ async def test_work_that_passes_only_with_an_ignored_file_fails_if_the_base_pass
     assert await machine.run_once(IGNORED_HELPER, test, attempts=1) == ["tests-failed"]
 
 
+@pytest.mark.guard
 async def test_work_is_published_with_a_caveat_if_tests_always_need_what_the_agent_installs(machine):
     assert await machine.run_once(IGNORED_HELPER, "test -e helper") == ["pull-request"]
 

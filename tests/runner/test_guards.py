@@ -5,6 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from msgspec import structs
 
 from bot.features.runs import arguments as runs
 from bot.features.runs.limits import list_running_bookings
@@ -14,6 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import claim
+from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
@@ -257,3 +259,9 @@ async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(ma
     await asyncio.sleep(0)
     await cancel_and_wait(running)
     assert ["--minutes" in event.detail for event in events] == [True]
+
+
+async def test_attempt_without_money_starts_no_agent(machine: RunnerMachine) -> None:
+    job = structs.replace((await machine.claim_issue("true")).job, dollars_left=0)
+    attempt = AttemptExecutor(machine.parts, 1, job, lambda _: None)
+    assert (await attempt.run()).detail == "its money is used up"

@@ -17,7 +17,7 @@ WITH_SECRET = (ProjectCommand(("make",), variables=(("A_KEY", SECRET),)),)
 
 
 def build_job(environment=None, **profile):
-    folders = map(Path, ("/work/api", "/work/clone", "/work/own", "/work/log"))
+    folders = map(Path, ("/srv/api", "/srv/clone", "/srv/own", "/srv/log"))
     variables = {"ECOS_TOKEN": "of-the-issue-7c41d"}
     return LaunchJob(replace(PROFILE, **profile), "acme/api", *folders, environment or {}, variables)
 

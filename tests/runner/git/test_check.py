@@ -48,7 +48,6 @@ async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_th
     assert KEY not in run_git_command(origin.bare, "log", "-p", "--all")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("save", [write_files, commit_files])
 async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(origin, save):
     origin.push("main", {"opencode.json": "{}"})
@@ -125,7 +124,6 @@ async def test_added_trailing_newline_counts_as_a_change(origin):
     assert (await work.collect_changes()).files == ("cart.py",)
 
 
-@pytest.mark.slow
 async def test_tool_artifact_counts_as_a_change_once_the_profile_allows_its_path(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"opencode.json": "{}", "a.pyc": ""})

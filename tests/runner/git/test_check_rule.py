@@ -20,7 +20,7 @@ UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
 KEY_HEADING = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
 MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
 ADDRESS = "file:///tree/.git/ecos-served/7"
-RULES = PublishRules(SecretScanner([KEY]), allowed=("data", "*.fixture"), siblings=(Path("/work/core"),))
+RULES = PublishRules(SecretScanner([KEY]), allowed=("data", "*.fixture"), siblings=(Path("/srv/core"),))
 
 
 async def find_problems(files, *parents):
@@ -83,7 +83,7 @@ async def find_problems(files, *parents):
         ("a.lock", "one", ADDRESS, "SERVED_ADDRESS"),
         ("a.lock", ADDRESS, f"{ADDRESS} more", None),
         ("requirements.txt", None, "-e ../core", "SIBLING_PATH"),
-        ("requirements.txt", None, "core @ file:///work/core", "SIBLING_PATH"),
+        ("requirements.txt", None, "core @ file:///srv/core", "SIBLING_PATH"),
         ("requirements.txt", None, "-e ../other # not ../core", None),
         ("README.md", None, "-e ../core", None),
         ("Gemfile", None, "gem 'core', path: '../core'", "SIBLING_PATH"),

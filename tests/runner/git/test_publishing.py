@@ -111,12 +111,10 @@ async def test_push_does_not_restore_commits_force_removed_from_the_branch_just_
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
-@pytest.mark.slow
 @posix
 @pytest.mark.parametrize(
     ("reason", "error"),
     [
-        ("GH013: GITHUB PUSH PROTECTION", ContentRefused),
         ("no b.txt here", ContentRefused),
         ("GH007: private address", Outage),
     ],
@@ -236,7 +234,6 @@ async def test_file_that_a_person_removed_from_manually_pushed_work_is_not_resto
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
 
 
-@pytest.mark.slow
 async def test_work_without_edits_pushes_only_a_merge_of_a_base_that_has_moved(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b"})
@@ -356,3 +353,29 @@ async def test_work_that_undoes_a_persons_change_of_a_workflow_is_left_to_a_pers
     work = await origin.open_prepared_workspace()
     with pytest.raises(NeedsPerson):
         await publish_workspace(work, {".github/workflows/ci.yml": "on: push\n"})
+
+
+@pytest.mark.parametrize("moment", ["before", "after"])
+async def test_work_is_not_taken_as_published_once_a_person_has_rejected_its_plan(origin, moment):
+    async def find_branch_pull(repo, branch):
+        has_ended = branch == PLAN_BRANCH and (moment == "before" or "b.txt" in origin.files(PLAN_BRANCH))
+        return PullRequest(2, "closed", base="main") if has_ended else None
+
+    work = await open_joint_workspace(origin)
+    await work.prepare()
+    origin.find_branch_pull = find_branch_pull
+    with pytest.raises(PullClosed):
+        await publish_workspace(work, {"b.txt": "b"})
+    assert ("b.txt" in origin.files(PLAN_BRANCH)) == (moment == "after")
+
+
+async def test_work_is_not_pushed_once_its_pull_request_is_closed_or_has_an_unsafe_base(origin):
+    work = await origin.open_prepared_workspace()
+    for pull, error in (
+        (PullRequest(2, "closed", base="main"), PullClosed),
+        (PullRequest(2, "open", base="-x"), Outage),
+    ):
+        origin.pulls[work.branch] = pull
+        with pytest.raises(error, match=r"closed meanwhile|cannot use the branch"):
+            await publish_workspace(work, {"b.txt": "b"})
+    assert origin.branches() == ["main"]

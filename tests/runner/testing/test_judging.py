@@ -7,7 +7,9 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths
 from bot.runner.testing import judging
+from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.memory import RememberedRun
 from bot.runner.testing.results import SetUpFailure, SuiteRun
@@ -82,3 +84,39 @@ async def test_failure_is_excused_only_if_it_is_unsteady_or_old(
 @pytest.mark.parametrize(("age_seconds", "is_new"), [(10, True), (200, False), (-100, False)])
 def test_remembered_run_is_new_only_if_it_began_between_the_given_moment_and_now(age_seconds, is_new):
     assert RememberedRun(SuiteRun(), time.time() - age_seconds).is_newer_than(time.time() - 100) is is_new
+
+
+def prepare_test(folder, commit="work", base="base", sibling="tip", **profile):
+    """Return a tester, a target and its surroundings. Commits whose ids differ only in case have the same files."""
+
+    async def find_tree(_, revision):
+        return revision.lower()
+
+    clone = SimpleNamespace(git=find_tree, folder=folder)
+    workspaces = SimpleNamespace(get_clone=lambda _: clone)
+    parts = SimpleNamespace(profile=AgentLaunchProfile("coder", **profile), workspaces=workspaces)
+    target = SimpleNamespace(commit=commit, base=SimpleNamespace(commit=base, repository="acme/api", remote=None))
+    siblings = [SimpleNamespace(id=2, commit=sibling, stands_in_for=None)]
+    return CommitTester(parts, None, folder / "log"), target, SimpleNamespace(list_sibling_commits=lambda: siblings)
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("change", "holds"),
+    [
+        ({"commit": "WORK"}, True),
+        *(({name: "other"}, False) for name in ("commit", "base", "sibling")),
+        *(({name: (ProjectCommand(("make",)),)}, False) for name in ("setup", "test")),
+        ({"link": (("make",),)}, False),
+        ({"environment": {"CI": "1"}}, False),
+        ({"wrapper": ("box",)}, False),
+        ({"bubblewrap": SharedPaths()}, False),
+    ],
+)
+async def test_remembered_pass_holds_only_for_the_same_files_base_siblings_and_commands(tmp_path, change, holds):
+    tester, *conditions = prepare_test(tmp_path)
+    await tester.remember(*conditions, build_run(test="+a"), time.time())
+
+    tester, *conditions = prepare_test(tmp_path, **change)
+
+    assert bool(await tester.recall(*conditions)) is holds
