@@ -326,7 +326,7 @@ class Bot:
         )
         leader = LeaderHandlers(messaging.group, access, self._ports)
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group, leader)
-        self.preflight = PreflightService(self.runs)
+        self.preflight = PreflightService(self.runs, leader)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [

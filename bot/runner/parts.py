@@ -52,6 +52,8 @@ class RunnerParts:
     environment: Mapping[str, str]
     """The runner's own environment variables, of which an agent gets only a few."""
     report: Callable[[RunnerEvent], None]
+    settings: Mapping[str, str] = field(default_factory=dict)
+    """The environment together with the saved settings, with which profiles are read."""
 
     def check_programs(self) -> None:
         """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""

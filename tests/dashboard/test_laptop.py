@@ -7,11 +7,11 @@ from datetime import datetime
 import pytest
 
 from bot.cli.terminal import Terminal
-from bot.cli.up.preflight import LazyMachine
+from bot.cli.up.command_editor import LocalCommandEditor
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.dashboard_memory import DashboardMemory
 from bot.dashboard.web import Dashboard
-from bot.features.preflight.report import CommandAction, CommandLines
+from bot.features.preflight.report import CommandLines
 from bot.lab.sandbox import acts
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
@@ -94,7 +94,7 @@ def test_home_after_a_night_has_only_the_needs_and_the_plans_with_their_stage(tm
 
 def test_only_the_operator_accepts_test_commands_and_only_those_that_were_shown(tmp_path):
     harness = AgentHarness()
-    harness.preflight.machine = LazyMachine(Terminal({"HOME": str(tmp_path)}))
+    harness.preflight.editor = LocalCommandEditor(Terminal({"HOME": str(tmp_path)}))
     ritas = Dashboard(replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key")
 
     assert Visitor(harness, "anna", ritas).post("/preflight").status_code == 403
@@ -110,10 +110,12 @@ def test_only_the_operator_of_ecos_up_changes_a_command_and_only_with_the_forms_
     typed = {f"commands-version:{key}": CommandLines().compute_version(), f"test:{key}": "make check"}
     form = typed | {"commands": f"save:{key}"}
 
-    for action in CommandAction:
+    for action in ("save", "accept", "add", "ask"):
         assert anna.post("/preflight", **form | {"commands": f"{action}:{key}"}).status_code == 403
-    harness.preflight.machine = LazyMachine(Terminal({"HOME": str(tmp_path)}))
+    assert anna.post("/preflight", commands=f"accept:{key}").status_code == 403
+    harness.preflight.editor = LocalCommandEditor(Terminal({"HOME": str(tmp_path)}))
     assert Visitor(harness, "anna", ritas).post("/preflight", **form).status_code == 403
+    assert Visitor(harness, "anna", ritas).post("/preflight", commands="ask:ada:gerivdb/WAZAA").status_code == 403
     assert anna.post("/preflight", **form, csrf="old").status_code == 403
     assert anna.post("/preflight", commands=f"accept:{key}").status_code == 400
     assert not [*tmp_path.rglob("tests.yml")]

@@ -138,6 +138,7 @@ async def open_machine(tmp_path: Path, story, variant=Variant()) -> AsyncIterato
                 workspaces=WorkspaceStore(folder.work_folder, pulls, environment),
                 environment=environment,
                 report=lambda _: None,
+                settings=environment,
             )
             with folder.reserve_runner_name(PROFILE):
                 yield RunnerMachine(lab, parts, offline)

@@ -16,7 +16,7 @@ from bot.features.runs.jobs.arguments import TakeJob, WaitingJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
-from bot.runner.jobs.local import LocalProfiles
+from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles
 from bot.runner.jobs.loop import JobLoop
 
 if TYPE_CHECKING:
@@ -52,12 +52,21 @@ async def _open_parts(
 class LocalJobs:
     """Does jobs with the profiles of this machine: those for the subjects ``only``, or without any, all of them.
 
+    With ``machine_kinds``, it does only the jobs of these kinds, which need no agent.
     ``tell`` prints a sentence for the user. Raises Misconfigured if there is no folder for workspaces, and Outage.
     """
 
-    def __init__(self, environment: Mapping[str, str], tell: Callable[[str], None], only: Iterable[str] = ()) -> None:
+    def __init__(
+        self,
+        environment: Mapping[str, str],
+        tell: Callable[[str], None],
+        only: Iterable[str] = (),
+        machine_kinds: tuple[str, ...] = (),
+    ) -> None:
         environment = _as_operator(environment)
         folder = locate_runner_folder(environment, None)
+        subjects = tuple(only)
+        stays = not (subjects or machine_kinds)
         self.bot = connect_as_operator(environment)
         self.profiles = LocalProfiles(
             environment=environment,
@@ -65,11 +74,12 @@ class LocalJobs:
             bot=self.bot,
             open_runner_parts=partial(_open_parts, environment, folder),
             tell=tell,
+            machine_kinds=MACHINE_KINDS if stays else machine_kinds,
+            offers_profiles=not machine_kinds,
         )
-        subjects = tuple(only)
         # The offers of `ecos up` outlast it, for the comments written while ecos is off.
-        runner = secrets.token_hex(4) if subjects else _LASTING_RUNNER_NAME
-        self.loop = JobLoop(self.bot, self.profiles, TakeJob(runner=runner, only=subjects, stays=not subjects), tell)
+        runner = _LASTING_RUNNER_NAME if stays else secrets.token_hex(4)
+        self.loop = JobLoop(self.bot, self.profiles, TakeJob(runner=runner, only=subjects, stays=stays), tell)
 
     async def run(self) -> None:
         """Do jobs until this is cancelled."""

@@ -47,4 +47,5 @@ async def open_runner_parts(
             workspaces=WorkspaceStore(folder.work_folder, pulls, terminal.environment),
             environment=terminal.environment,
             report=partial(print_event, terminal.redaction),
+            settings=environment,
         )

@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 
+from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.output.formatting import print_safe_text
-from bot.cli.preflight.client import PreflightClient
 from bot.features.preflight.report import BaseTest, CommandOutcome, PreflightFinding, PreflightRequest, Problem
 from bot.features.preflight.texts import (
     describe_base_test,

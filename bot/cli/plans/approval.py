@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 import click
 
+from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
 from bot.cli.plans.drafting import parse_command_words
-from bot.cli.preflight.client import PreflightClient
 from bot.commands.parser import parse_terminal_command
 from bot.errors import UserMistake
 from bot.features.drafts.commands import Approve

@@ -17,9 +17,14 @@ class JobWorker:
 
     environment: Mapping[str, str]
     fault: str | None = None
+    _jobs: "LocalJobs | None" = None
+
+    def wake(self) -> None:
+        if self._jobs:
+            self._jobs.loop.wake()
 
     async def run(self) -> None:
-        jobs = await asyncio.to_thread(_create_local_jobs, self.environment)
+        jobs = self._jobs = await asyncio.to_thread(_create_local_jobs, self.environment)
         self.fault = None
         await jobs.run()
 

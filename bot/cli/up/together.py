@@ -5,7 +5,6 @@ Ctrl-C stops the runner first, since the runner needs the bot to shut down clean
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
-from contextlib import aclosing
 
 import click
 
@@ -16,12 +15,12 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
+from bot.cli.up.command_editor import LocalCommandEditor
 from bot.cli.up.dashboard import restore_dashboard
 from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
-from bot.cli.up.preflight import LazyMachine
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
@@ -66,8 +65,11 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
 async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool) -> None:
     stop = create_stop_event()
     address_file = get_dashboard_address_path(settings.data_dir)
-    async with start_bot(settings) as replica, aclosing(LazyMachine(terminal)) as machine:
-        replica.bot.preflight.machine = machine
+    async with start_bot(settings) as replica:
+        jobs = JobWorker(terminal.load_settings())
+        replica.bot.preflight.attach_machine(
+            LocalCommandEditor(terminal), jobs.wake, lambda line: print_with_time(terminal.redaction(line))
+        )
         address = _format_sign_in_url(replica)
         write_private_file(address_file, f"{address}\n")
         if settings.dashboard and settings.dashboard.memory:
@@ -77,7 +79,7 @@ async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str 
         supervisor = replica.bot.supervisor
         messenger = Messenger(terminal.load_settings(), str(replica.dashboard), replica.bot.calls.ports.now())
         supervisor.keep_running(_NEEDS_WORKER_NAME, NeedsPrinter(replica.bot, messenger))
-        supervisor.keep_running(_JOBS_WORKER_NAME, JobWorker(terminal.load_settings()))
+        supervisor.keep_running(_JOBS_WORKER_NAME, jobs)
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),

@@ -53,7 +53,7 @@ async def show_home(viewer: Viewer, request: Request) -> HomePage:
         can_type_plan=await may_type_plan(viewer),
         running=await list_running_agents(viewer, parts),
         paused=await list_paused_profiles(viewer, parts),
-        base_tests=list_base_test_notices(viewer, parts),
+        base_tests=await list_base_test_notices(viewer, parts),
         today=format_day(parts.now()),
         failures=count_failures(viewer, parts),
         plan_to_adopt=find_plan_to_adopt(viewer, parts),

@@ -102,7 +102,7 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
         **controls,
         "stage": card.stage,
         "usage": card.usage,
-        "base_tests": list_base_test_notices(viewer, request.parts) if card.stage else [],
+        "base_tests": await list_base_test_notices(viewer, request.parts) if card.stage else [],
         "history_from": format_iso_time(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [
             {"days": days, "at": format_iso_time(1000 * past_time)}

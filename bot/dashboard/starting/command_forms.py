@@ -1,15 +1,17 @@
-"""Handles the fields and buttons with which the operator changes test commands. They will run on the bot's machine."""
+"""Handles the fields and buttons with which the operator changes test commands. Only ``ecos up`` saves any."""
 
 from collections.abc import Iterator, Mapping
 
 from bot.dashboard.page import Forbidden, NotFound, Request, Viewer
+from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
-from bot.features.preflight.report import CommandAction, CommandChange, CommandLines
+from bot.features.preflight.report import CommandChange, CommandLines, CommandSearch, SearchRequest
 from bot.features.preflight.texts import CommandsRefused
-from bot.features.preflight.tools.service import RunnerMachine
+from bot.features.preflight.tools.service import CommandEditor, PreflightService
 
 _VERSION_PREFIX = "commands-version:"
+_ONLY_OPERATOR_MESSAGE = message("Only the operator of ecos up may accept or change test commands.")
 
 
 def format_form_key(profile: str, repository: str) -> str:
@@ -19,7 +21,7 @@ def format_form_key(profile: str, repository: str) -> str:
 
 async def handle_command_buttons(viewer: Viewer, request: Request) -> None:
     """Save the edited commands, and do what the pressed button says. The one without a name accepts the offer."""
-    _require_machine(viewer, request)
+    _require_service(viewer, request)
     await save_edited_commands(viewer, request)
     form = request.form
     action, _, key = form.get("commands", "").partition(":")
@@ -28,16 +30,21 @@ async def handle_command_buttons(viewer: Viewer, request: Request) -> None:
         await _accept_offer(viewer, request, form.get("untested", "").split(), form.get("test_offer", ""))
     elif action == "add":
         await _accept_offer(viewer, request, [repository], form.get(f"addition-version:{key}", ""))
-    elif action not in list(CommandAction):
+    elif action == "accept":
+        await _accept_found(viewer, request, profile, repository, form.get(f"found-version:{key}", ""))
+    elif action in ("ask", "discard"):
+        await _send_search(
+            viewer, request, SearchRequest("start" if action == "ask" else "discard", profile, repository)
+        )
+    elif action == "save":
+        _require_editor(viewer, request)
+    else:
         raise NotFound
-    elif action != CommandAction.SAVE:
-        version = form.get(f"found-version:{key}", "")
-        await _send_change(viewer, request, CommandChange(CommandAction(action), profile, repository, version))
 
 
 async def save_edited_commands(viewer: Viewer, request: Request) -> None:
     for change in list_edited_commands(request.form):
-        await _send_change(viewer, request, change)
+        await _save_change(viewer, request, change)
 
 
 def list_edited_commands(form: Mapping[str, str]) -> Iterator[CommandChange]:
@@ -48,7 +55,7 @@ def list_edited_commands(form: Mapping[str, str]) -> Iterator[CommandChange]:
             typed = CommandLines(_read_lines(form, f"setup:{key}"), _read_lines(form, f"test:{key}"))
             if typed.compute_version() != version:
                 profile, _, repository = key.partition(":")
-                yield CommandChange(CommandAction.SAVE, profile, repository, version, typed)
+                yield CommandChange(profile, repository, version, typed)
 
 
 def join_edited_commands(form: Mapping[str, str]) -> str:
@@ -60,35 +67,61 @@ def _read_lines(form: Mapping[str, str], name: str) -> tuple[str, ...]:
     return tuple(filter(None, map(str.strip, form.get(name, "").split("\n"))))
 
 
-def _require_machine(viewer: Viewer, request: Request) -> RunnerMachine:
-    """Return the machine of ``ecos up`` to its operator. A server has none, and takes no command from a page."""
-    service = request.parts.preflight
-    if not (viewer.operates and service and service.machine):
-        raise Forbidden(message("Only the operator of ecos up may accept or change test commands."))
-    return service.machine
+def _require_service(viewer: Viewer, request: Request) -> PreflightService:
+    if not (viewer.operates and request.parts.preflight):
+        raise Forbidden(_ONLY_OPERATOR_MESSAGE)
+    return request.parts.preflight
+
+
+def _require_editor(viewer: Viewer, request: Request) -> CommandEditor:
+    """Return the editor of ``ecos up`` to its operator. A server has none, and takes no command from a page."""
+    if (editor := _require_service(viewer, request).editor) is None:
+        raise Forbidden(_ONLY_OPERATOR_MESSAGE)
+    return editor
 
 
 def list_visible_repositories(viewer: Viewer) -> set[str]:
     return {str(repository.snapshot.name) for repository in viewer.audience.state.repositories.values()}
 
 
-async def _send_change(viewer: Viewer, request: Request, change: CommandChange) -> None:
-    machine = _require_machine(viewer, request)
+async def _send_search(viewer: Viewer, request: Request, search: SearchRequest) -> tuple[CommandSearch, ...]:
+    service = _require_service(viewer, request)
+    if search.repository not in list_visible_repositories(viewer):
+        raise NotFound
+    return await service.handle_search(await act_as_operator(request.parts), search)
+
+
+async def _accept_found(viewer: Viewer, request: Request, profile: str, repository: str, version: str) -> None:
+    """Save the commands that the form has shown, if an agent has found them on this machine."""
+    _require_editor(viewer, request)
+    match await _send_search(viewer, request, SearchRequest("read", profile, repository)):
+        case [CommandSearch(lines=lines, remote_profile=None)] if lines.test and lines.compute_version() == version:
+            await _save_change(viewer, request, CommandChange(profile, repository, None, lines))
+            await _send_search(viewer, request, SearchRequest("discard", profile, repository))
+        case _:
+            raise UserMistake(
+                CommandsRefused("changed-meanwhile", repository).describe(request.parts.state.policy.language)
+            )
+
+
+async def _save_change(viewer: Viewer, request: Request, change: CommandChange) -> None:
+    editor = _require_editor(viewer, request)
     if change.repository not in list_visible_repositories(viewer):
         raise NotFound
     try:
-        await machine.change_commands(change)
+        await editor.save_commands(change)
     except CommandsRefused as refusal:
         raise UserMistake(refusal.describe(request.parts.state.policy.language)) from None
     except Misconfigured as error:
         raise UserMistake(str(error)) from None
+    _require_service(viewer, request).base_tests.repeat_problems(change.repository)
 
 
 async def _accept_offer(viewer: Viewer, request: Request, repositories: list[str], version: str) -> None:
     """Save the test commands that ecos has proposed, and the form has shown."""
     names = sorted(list_visible_repositories(viewer).intersection(repositories))
     try:
-        is_saved = await _require_machine(viewer, request).accept_tests(names, version)
+        is_saved = await _require_editor(viewer, request).accept_tests(names, version)
     except Misconfigured as error:
         raise UserMistake(str(error)) from None
     if not is_saved:

@@ -12,7 +12,13 @@ from bot.features.preflight.report import (
     PlannedCommands,
     Preflight,
 )
-from bot.features.preflight.texts import describe_base_test, describe_command_outcome, describe_search
+from bot.features.preflight.texts import (
+    describe_base_test,
+    describe_command_outcome,
+    describe_search,
+    list_accepting_words,
+)
+from bot.system.terminal import shell_join
 from bot.vocabulary import Language
 
 
@@ -37,6 +43,8 @@ class SearchRow:
     """The agent's own words."""
     lines: CommandLines
     version: str
+    accepting_command: str
+    """What saves the lines on the agent's machine, if this page cannot."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,6 +63,8 @@ class RepositoryRow:
     lines: CommandLines
     """What the editor has."""
     version: str
+    can_edit: bool
+    """Whether the page can save commands for this profile, which only that of ``ecos up`` can."""
     is_edited: bool = False
     profile_file: str
     search: SearchRow | None
@@ -63,19 +73,32 @@ class RepositoryRow:
 
 
 def list_repository_rows(
-    preflight: Preflight, searches: Sequence[CommandSearch], additions: Sequence[CommandOffer], language: Language
+    preflight: Preflight,
+    searches: Sequence[CommandSearch],
+    additions: Sequence[CommandOffer],
+    language: Language,
+    *,
+    can_edit: bool,
 ) -> list[RepositoryRow]:
-    by_key = {(search.profile, search.repository): search for search in searches}
+    by_key = {(row.profile, row.repository): _build_search_row(row, language, can_edit=can_edit) for row in searches}
+    # An answer stays readable when its runner has gone, and no check lists its commands.
+    listed = {(planned.profile, planned.repository) for planned in preflight.commands}
+    unlisted = [
+        PlannedCommands(*key, (), (), is_remote=True)
+        for key in by_key
+        if key not in listed and key[1] in preflight.repositories
+    ]
     offers = {name: offer for offer in additions for name in offer.commands}
     return [
         _build_row(
             planned,
             preflight.find_base_test(planned),
             search=by_key.get((planned.profile, planned.repository)),
-            addition=offers.get(planned.repository),
+            addition=None if planned.is_remote else offers.get(planned.repository),
+            can_edit=can_edit and not planned.is_remote,
             language=language,
         )
-        for planned in preflight.commands
+        for planned in (*preflight.commands, *unlisted)
     ]
 
 
@@ -92,8 +115,9 @@ def _build_row(
     planned: PlannedCommands,
     test: BaseTest | None,
     *,
-    search: CommandSearch | None,
+    search: SearchRow | None,
     addition: CommandOffer | None,
+    can_edit: bool,
     language: Language,
 ) -> RepositoryRow:
     results = [
@@ -116,17 +140,20 @@ def _build_row(
         results=results,
         lines=planned.lines,
         version=planned.lines.compute_version(),
+        can_edit=can_edit,
         profile_file=planned.profile_file,
-        search=_build_search_row(search, language) if search else None,
+        search=search,
         addition=addition,
     )
 
 
-def _build_search_row(search: CommandSearch, language: Language) -> SearchRow:
+def _build_search_row(search: CommandSearch, language: Language, *, can_edit: bool) -> SearchRow:
+    is_from_here = can_edit and search.remote_profile is None
     return SearchRow(
         words=describe_search(search, language),
         is_running=search.is_running,
         note=search.note,
         lines=search.lines,
         version=search.lines.compute_version(),
+        accepting_command="" if is_from_here else shell_join(("ecos", *list_accepting_words(search))),
     )

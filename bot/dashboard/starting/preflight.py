@@ -35,7 +35,7 @@ class PreflightCard(TypedDict):
     is_testing: bool
     test_offer: CommandOffer | None
     repositories: list[RepositoryRow]
-    """The commands of each repository, which only ``ecos up`` knows."""
+    """The commands of each repository, if a runner has reported them."""
 
 
 class PreflightPage(TypedDict):
@@ -54,10 +54,13 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
         return None
     language = parts.state.policy.language
     tests = preflight.base_tests
-    searches = parts.preflight.machine.list_searches() if parts.preflight.machine else ()
-    untested = [finding.subject for finding in preflight.findings if finding.problem is Problem.NO_TESTS]
+    searches = (await parts.preflight.fetch_later_results(operator)).searches
+    can_edit = parts.preflight.editor is not None
+    local = [planned for planned in preflight.commands if not planned.is_remote]
+    lacking = {planned.repository for planned in local if not planned.test}
+    untested = [row.subject for row in preflight.findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # An offer reads a repository's manifests, which is too much for all repositories with work.
-    tested = {planned.repository for planned in preflight.commands if plan and planned.test}.difference(untested)
+    tested = {planned.repository for planned in local if plan and planned.test}.difference(untested)
     offer, *additions = await asyncio.gather(
         _fetch_offer(untested, parts), *(_fetch_offer([name], parts) for name in sorted(tested))
     )
@@ -73,15 +76,17 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
         "test_offer": offer,
-        "repositories": list_repository_rows(preflight, searches, [*filter(None, additions)], language),
+        "repositories": list_repository_rows(
+            preflight, searches, [*filter(None, additions)], language, can_edit=can_edit
+        ),
     }
 
 
 async def _fetch_offer(repositories: list[str], parts: BotParts) -> CommandOffer | None:
-    if repositories and parts.preflight and parts.preflight.machine:
+    if repositories and parts.preflight and parts.preflight.editor:
         # Without an offer, the warning names the command that makes one.
         with suppress(Outage, Misconfigured, TimeoutError):
-            return await wait_for(parts.preflight.machine.offer_tests(repositories), QUICK_CHECK_SECONDS)
+            return await wait_for(parts.preflight.editor.offer_tests(repositories), QUICK_CHECK_SECONDS)
     return None
 
 
@@ -93,14 +98,14 @@ class BaseTestNotice:
     has_problem: bool
 
 
-def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
+async def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
     """List for an operator the tests of default branches that run or have a problem, and the searches of agents."""
-    if not (viewer.operates and parts.preflight and parts.preflight.machine):
+    if not (viewer.operates and parts.preflight):
         return []
-    machine = parts.preflight.machine
+    results = await parts.preflight.fetch_later_results(await act_as_operator(parts))
     language = parts.state.policy.language
     visible = list_visible_repositories(viewer)
-    tests = (test for test in machine.list_base_tests() if test.has_problem or test.outcome is None)
+    tests = (test for test in results.base_tests if test.has_problem or test.outcome is None)
     return [
         *(
             BaseTestNotice(describe_base_test(test, language), test.has_problem)
@@ -109,7 +114,7 @@ def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNoti
         ),
         *(
             BaseTestNotice(describe_search(search, language), has_problem=not search.is_running)
-            for search in machine.list_searches()
+            for search in results.searches
             if search.repository in visible
         ),
     ]

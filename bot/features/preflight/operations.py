@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from bot.api.operation import HandlerParts, Operation, OperationEffect
-from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
+from bot.features.preflight.report import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
@@ -30,4 +30,10 @@ BASE_TESTS = Operation(
     result=tuple[BaseTest, ...],
     handler=lambda bot: _get_service(bot).list_base_tests,
     effect=OperationEffect.READS,
+)
+SEARCH = Operation(
+    name="preflight.search",
+    params=SearchRequest,
+    result=tuple[CommandSearch, ...],
+    handler=lambda bot: _get_service(bot).handle_search,
 )

@@ -91,29 +91,29 @@ class PlannedCommands:
     lines: CommandLines = CommandLines()
     profile_file: str = ""
     """The file of the profile, if that has commands which count before the accepted ones."""
-
-
-class CommandAction(StrEnum):
-    """What the operator can do with a repository's commands."""
-
-    SAVE = "save"
-    ASK = "ask"
-    """Let the profile's agent search for commands."""
-    ACCEPT = "accept"
-    DISCARD = "discard"
-    """Forget the agent's answer, or stop its search."""
+    is_remote: bool = False
+    """Whether they are those of a machine that has only an agent's token."""
 
 
 @dataclass(frozen=True, slots=True)
 class CommandChange:
-    """The operator's request about the commands of ``repository``."""
+    """The commands that the operator wants for ``repository``."""
 
-    action: CommandAction
     profile: str
     repository: str
-    version: str
-    """The version of the lines that the operator saw: the current ones, or those that the agent has found."""
-    typed: CommandLines = CommandLines()
+    version: str | None
+    """The version of the lines that they replace, or None if that does not matter."""
+    typed: CommandLines
+
+
+class SearchRequest(Arguments, frozen=True):
+    """Let the agent of ``profile`` look for commands, ask how far it is, or stop it and forget its answer."""
+
+    action: Literal["start", "read", "discard"]
+    profile: str
+    repository: str
+    is_done_by_caller: bool = False
+    """Whether the caller takes the job itself, and shows its result."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,6 +128,8 @@ class CommandSearch:
     """The agent's own words."""
     fault: str = ""
     """Why it has given no answer."""
+    remote_profile: str | None = None
+    """The profile's name on the machine that has answered, if that has only an agent's token."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,6 +209,15 @@ class BaseTest:
 
 
 @dataclass(frozen=True, slots=True)
+class LaterResults:
+    """What runners do or have done after the quick checks."""
+
+    base_tests: tuple[BaseTest, ...] = ()
+    """The tests whose runner is still there, and will notice when the cause of a problem has gone."""
+    searches: tuple[CommandSearch, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class Preflight:
     """What will apply to the work in some repositories, and what may stop it."""
 
@@ -217,7 +228,7 @@ class Preflight:
     findings: tuple[PreflightFinding, ...] = ()
     base_tests: tuple[BaseTest, ...] = ()
     is_machine_checked: bool = False
-    """Whether profiles, tests and disk were looked at. A bot does that only under ``ecos up``."""
+    """Whether profiles, tests and disk were looked at. That needs a runner which may take the job."""
     reviewers: tuple[PlannedReviewer, ...] = ()
 
     def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:

@@ -110,6 +110,14 @@ def describe_search(search: CommandSearch, language: Language = Language.ENGLISH
     )
 
 
+def list_accepting_words(search: CommandSearch) -> list[str]:
+    """Return the arguments of the command that saves what an agent has found, on the machine that will run it."""
+    words = ["run", "tests", search.repository, "--agent", search.remote_profile or search.profile]
+    words += (word for line in search.lines.test for word in ("--test", line))
+    words += (word for line in search.lines.setup or ("none",) for word in ("--setup", line))
+    return words
+
+
 def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
     """Return a text for each agent with its limits, and for each repository whose commands have no results yet."""
     connected = [agent for agent in preflight.agents if agent.is_connected]

@@ -178,7 +178,7 @@ class JobBoard:
             lease.silent_checks += 1
             if lease.silent_checks > MAX_SILENT_CHECKS:
                 self.mark_lost(lease)
-        for posted in self.posted:
+        for posted in [*self.posted]:
             posted.job = replace(posted.job, readiness=Readiness.READY)
             posted.idle_checks = posted.idle_checks + 1 if self.explain_wait(posted.job) else 0
             if posted.idle_checks > MAX_SILENT_CHECKS:

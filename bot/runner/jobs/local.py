@@ -7,8 +7,9 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.features.runs.arguments import MAX_OUTPUT_CHARS
-from bot.features.runs.jobs.arguments import MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
+from bot.features.runs.jobs.arguments import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -18,6 +19,8 @@ from bot.runner.profiles.recorded import load_local_profile
 
 if TYPE_CHECKING:
     from bot.runner.parts import RunnerParts
+
+MACHINE_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)
 
 
 @dataclass(slots=True, kw_only=True)
@@ -32,16 +35,24 @@ class LocalProfiles:
     bot: BotConnection
     open_runner_parts: Callable[[AgentLaunchProfile], AbstractAsyncContextManager["RunnerParts"]]
     tell: Callable[[str], None]
+    machine_kinds: tuple[str, ...] = ()
+    """The kinds of jobs for which the machine itself is offered. Their code finds out which profiles are meant."""
+    offers_profiles: bool = True
     _offered: dict[str, AgentLaunchProfile] = field(default_factory=dict)
     _enrolled: set[str] = field(default_factory=set)
     _told: set[str] = field(default_factory=set)
 
     async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Read the profiles anew, so that no job runs with a wrapper or commands that the user has replaced."""
+        self._offered[MACHINE_PROFILE] = AgentLaunchProfile(MACHINE_PROFILE)
+        offers = [OfferedProfile(name=MACHINE_PROFILE, kinds=self.machine_kinds)] if self.machine_kinds else []
+        if not self.offers_profiles:
+            return offers
         recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
+        # Nobody has chosen the profile of such a job, so one of that name here would be a guess.
+        waiting = [job for job in waiting if job.kind not in MACHINE_KINDS]
         chosen = [job.profile for job in waiting if job.is_personal]
-        offers = []
-        for name in [*dict.fromkeys((*chosen, *recorded))][:MAX_PROFILES_PER_RUNNER]:
+        for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(offers)]:
             own_jobs = [job for job in waiting if job.profile == name]
             try:
                 profile = await asyncio.to_thread(load_local_profile, name, self.folder, self.environment)

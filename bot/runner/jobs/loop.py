@@ -57,12 +57,18 @@ class JobLoop:
         """The running jobs, by their leases."""
         self._memories: dict[tuple[str, str], dict[type, Any]] = {}
         self._told: set[str] = set()
+        self._has_news = asyncio.Event()
+
+    def wake(self) -> None:
+        """End the pause of :meth:`run`, since a person waits for a new job."""
+        self._has_news.set()
 
     async def run(self) -> None:
         """Do jobs until this is cancelled, which stops them."""
         try:
             while True:
-                if not await self._take_job():
+                self._has_news.clear()
+                if not await self.take_job():
                     await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
         finally:
             await self._stop_jobs()
@@ -73,7 +79,7 @@ class JobLoop:
         deadline = time.monotonic() + MAX_WAIT_FOR_COMING_JOB_SECONDS
         try:
             while True:
-                if await self._take_job():
+                if await self.take_job():
                     has_worked = True
                 elif self._tasks:
                     await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
@@ -90,7 +96,7 @@ class JobLoop:
         with suppress(Outage, Misconfigured, UserMistake):
             await self._bot.call(TAKE_JOB, TakeJob(runner=self._request.runner, stays=self._request.stays))
 
-    async def _take_job(self) -> bool:
+    async def take_job(self) -> bool:
         """Ask for a job once, and return whether one has begun."""
         offers = await self._profiles.list_offers(self.waiting)
         request = replace(self._request, profiles=tuple(offers), held=tuple(self._tasks))
@@ -111,11 +117,12 @@ class JobLoop:
         return False
 
     async def _wait_for_jobs(self, seconds: float) -> None:
-        """Wait until a job ends, or for ``seconds``. Raises what a job has not handled."""
-        if not self._tasks:
-            await asyncio.sleep(seconds)
-            return
-        await asyncio.wait(self._tasks.values(), timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+        """Wait until a job ends or the loop is woken, or for ``seconds``. Raises what a job has not handled."""
+        woken = asyncio.create_task(self._has_news.wait())
+        try:
+            await asyncio.wait([woken, *self._tasks.values()], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            woken.cancel()
         for lease in [lease for lease, task in self._tasks.items() if task.done()]:
             self._tasks.pop(lease).result()
 

@@ -3,11 +3,12 @@
 import pytest
 
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
-from bot.cli.agents.repository_commands.lines import format_whole_command, parse_command_lines
-from bot.cli.agents.repository_commands.saving import save_typed_commands
 from bot.errors import UserMistake
+from bot.runner.agents.command_lines import format_whole_command, parse_command_lines
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import load_profile
+from bot.runner.folder import Folder
+from bot.runner.profiles.saved_commands import save_typed_commands
 from bot.system.terminal import split_for_powershell
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
@@ -84,8 +85,8 @@ def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
     profile = load_profile("kilo", None, environment)
 
     with pytest.raises(UserMistake, match=r"Change or remove them in .*profiles\.yml"):
-        save_typed_commands(profile, "Acme/API", environment, setup=["make"], test=["pytest"])
+        save_typed_commands(profile, "Acme/API", Folder(tmp_path), environment, setup=["make"], test=["pytest"])
     assert not file.with_name("tests.yml").exists()
-    save_typed_commands(profile, "Acme/API", environment, setup=["uv sync"], test=["pytest"])
+    save_typed_commands(profile, "Acme/API", Folder(tmp_path), environment, setup=["uv sync"], test=["pytest"])
 
     assert load_profile("kilo", None, environment).test_commands_for("acme/api") == place_in_root(("pytest",))

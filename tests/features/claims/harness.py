@@ -75,10 +75,19 @@ class AgentServices:
         self.claims = ClaimTools(calls, self.feed, partial(format_context_sessions, self.sessions), GrantIndex(history))
         leader = LeaderHandlers(ReplicaGroup(), access, ports)
         self.runs = RunService(calls, self.claims, GrantIndex(history), ReplicaGroup(), leader)
+        self.preflight = PreflightService(self.runs, leader)
         self.staffing = StaffingService(WorkerRoster(calls, access), TeamPlanner())
         sessions = SessionTools(calls, self.sessions, ReplicaGroup())
         parts = HandlerParts(
-            [calls, self.claims, self.runs, ReleasedJobHandlers(self.runs, leader), self.staffing, sessions]
+            [
+                calls,
+                self.claims,
+                self.runs,
+                ReleasedJobHandlers(self.runs, leader),
+                self.preflight,
+                self.staffing,
+                sessions,
+            ]
         )
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
@@ -140,7 +149,7 @@ class AgentHarness(ReplicaHarness):
         self._services, self._runner, self.request = services, services.runner, services.request
         self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
         self.claims, self.staffing = services.claims, services.staffing
-        self.preflight = PreflightService(services.runs)
+        self.preflight = services.preflight
         self.reports = services.runs.reports
         self.collect_live_facts = services.runs.collect_live_facts
 

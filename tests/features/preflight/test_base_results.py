@@ -2,9 +2,7 @@
 
 import pytest
 
-from bot.cli.agents.repository_commands.base_results import describe_suite_run
 from bot.cli.agents.repository_commands.printing import format_base_test
-from bot.cli.agents.repository_commands.saving import describe_commands
 from bot.features.preflight.report import BaseTest, CommandOffer, PlannedCommands, Preflight, PreflightFinding, Problem
 from bot.features.preflight.texts import (
     describe_base_test,
@@ -13,6 +11,9 @@ from bot.features.preflight.texts import (
     describe_settings,
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.folder import Folder
+from bot.runner.profiles.saved_commands import describe_commands
+from bot.runner.testing.base_results import describe_suite_run
 from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
@@ -87,7 +88,7 @@ def test_base_on_which_nothing_can_be_compared_is_a_warning_that_names_the_way_o
 def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
     profile = AgentLaunchProfile("kilo", test=(ProjectCommand(("check",), variables=(("API_KEY", KEY),)),))
 
-    planned = describe_commands(profile, "acme/api", {"HOME": str(tmp_path)})
+    planned = describe_commands(profile, "acme/api", Folder(tmp_path), {"HOME": str(tmp_path)})
 
     assert planned.lines.test == ("API_KEY='***' check",)
 

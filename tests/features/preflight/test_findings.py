@@ -1,14 +1,11 @@
 """The bot finds what would stop a plan's work or its merge, and shows that only to the operator."""
 
-import asyncio
-import shutil
 from dataclasses import replace
 
 import pytest
 
-from bot.cli.preflight.machine import LocalMachine
 from bot.features.merging.branch_rules import BranchProtection
-from bot.features.preflight.report import PlannedAgent, Preflight, PreflightFinding, Problem
+from bot.features.preflight.report import PreflightFinding, Problem
 from bot.features.preflight.texts import describe_finding
 from bot.features.runs import arguments as runs
 from bot.github.objects import parse_shape
@@ -105,13 +102,3 @@ def test_each_problem_has_a_plain_text_that_pages_will_escape(language):
     texts = {problem: describe_finding(PreflightFinding(problem, folder), language) for problem in Problem}
     assert all(text and type(text) is str for text in texts.values())
     assert folder in texts[Problem.LOW_DISK]
-
-
-def test_little_room_on_the_disk_is_one_finding(tmp_path, monkeypatch):
-    usage = shutil.disk_usage(tmp_path)._replace(free=120_000_000)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _: usage)
-    elsewhere = PlannedAgent("kilo", runs.ProfileLimits(), is_connected=True)
-    machine = LocalMachine({"HOME": str(tmp_path)})
-    checked = asyncio.run(machine.add_checks(Preflight(("acme/api",), (elsewhere,)), test_bases=True))
-    (finding,) = checked.findings
-    assert "only 120 MB free" in describe_finding(finding)

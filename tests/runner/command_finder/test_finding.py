@@ -10,14 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.cli.agents.repository_commands.base_results import fetch_default_branch
-from bot.errors import UserMistake
+from bot.features.preflight.operations import SEARCH
+from bot.features.preflight.report import SearchRequest
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import SET
-from bot.features.runs.released.arguments import TakeReading
-from bot.features.runs.released.operations import TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
-from bot.runner.jobs.command_finder.job import find_commands
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 
@@ -45,8 +42,11 @@ class Finder:
         return self.planner.lab.environment() | homes
 
     async def find(self):
-        parts = self.planner.machine.parts
-        return await find_commands(parts, await fetch_default_branch(parts, "shop/api"), ())
+        machine = self.planner.machine
+        await machine.parts.bot.call(SEARCH, SearchRequest("start", PROFILE, "shop/api"))
+        await machine.do_jobs("command_search")
+        (search,) = await machine.parts.bot.call(SEARCH, SearchRequest("read", PROFILE, "shop/api"))
+        return search
 
 
 @pytest.fixture
@@ -63,7 +63,7 @@ async def test_agent_script_of_the_manual_answers_with_commands(finder):
     script.write_text(re.search(r"(?s)```python\n(.*?)```", guide)[1], "utf-8")
     finder.planner.machine.configure(command=(sys.executable, str(script)))
 
-    assert (await finder.find()).steps.test
+    assert (await finder.find()).lines.test
 
 
 async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_limit(finder):
@@ -75,7 +75,7 @@ async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_li
 
     found = await finder.find()
 
-    assert [command.folder for command in found.steps.test] == ["web"]
+    assert found.lines.test == ("cd web && CI=true sh check.sh",)
     assert "> $.test[0] has a folder that git does not track" in planner.prompts[1]
     variables = (planner.records / "env").read_text("utf-8")
     assert "WRAPPED=yes" in variables
@@ -83,8 +83,7 @@ async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_li
     assert TOKEN not in variables
     assert (planner.account.today.attempts, planner.account.jobs) == (1, ())
     assert planner.account.today.time > 0
-    with pytest.raises(UserMistake, match="has reached a daily limit"):
-        await finder.find()
+    assert "has reached a daily limit" in (await finder.find()).fault
     assert len(planner.prompts) == 2
 
 
@@ -122,17 +121,3 @@ async def test_agent_learns_the_failure_and_accepted_commands_are_tried_on_the_b
     assert process.returncode == 0
     assert "shop/api passes on main" in shown.decode()
     assert "luck" not in finder.accepted_file.read_text()
-
-
-@pytest.mark.long
-async def test_search_of_a_lost_runner_keeps_its_profile_busy_only_for_a_while(finder):
-    planner = finder.planner
-    planner.script(ANSWER)
-    await planner.machine.parts.bot.call(TAKE_READING, TakeReading("lost", runs.ProfileLimits(), own_profile=PROFILE))
-    with pytest.raises(UserMistake, match="for another job"):
-        await finder.find()
-
-    for _ in range(3):
-        planner.board.end_silent_own_readings()
-
-    assert (await finder.find()).steps.test

@@ -2,37 +2,42 @@
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from functools import partial
 
 import click
 
-from bot.cli.agents.repository_commands.base_results import (
-    fetch_default_branch,
-    has_base_commands,
-    run_base_test,
-)
-from bot.cli.agents.repository_commands.lines import format_command_lines
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.agents.repository_commands.printing import format_base_test
-from bot.cli.agents.repository_commands.saving import find_overriding_file, save_commands, save_typed_commands
-from bot.cli.agents.repository_commands.searching import search_commands
 from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.config.installation import is_in_agent_run
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.preflight.report import BaseTest
+from bot.features.preflight.jobs import name_search
+from bot.features.preflight.operations import SEARCH
+from bot.features.preflight.report import BaseTest, CommandSearch, SearchRequest
+from bot.features.preflight.texts import list_accepting_words
+from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
+    RepositorySteps,
     load_accepted_tests,
     locate_accepted_tests,
 )
-from bot.runner.jobs.command_finder.answer import FoundCommands
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
+from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
+from bot.runner.testing.base_results import (
+    fetch_default_branch,
+    has_base_commands,
+    run_base_test,
+)
 from bot.system.terminal import format_command_line, has_terminal, shell_join
 
+POLL_INTERVAL_SECONDS = 0.25
 _tell = partial(print_safe_text, err=True)
 
 
@@ -64,7 +69,8 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
         return _ask_agent(environment, repository, profile)
     profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
     setup = _read_option(request.setup)
-    is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
+    folder = locate_runner_folder(environment, None)
+    is_new = save_typed_commands(profile, repository, folder, environment, setup=setup, test=_read_option(request.test))
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}" if is_new else "These are the current commands.")
     return _try_saved_commands(environment, profile.name, repository)
 
@@ -73,29 +79,32 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
     """Have the agent find commands, and save and try them if a person accepts. Return the exit code."""
     if profile is None:
         raise UserMistake("Say which agent to ask, such as --agent claude.")
-    found = asyncio.run(_find_commands(environment, profile, repository))
+    found = asyncio.run(_find_commands(environment, profile.name, repository))
+    if found.fault:
+        raise UserMistake(found.fault)
     if found.note:
         print_safe_text(f"{profile.name} says: {found.note}")
-    if not found.steps.test:
+    if not found.lines.test:
         raise UserMistake(f"{profile.name} has found no command that checks {repository}. Nothing was saved.")
-    shown = format_command_lines(found.steps, gather_secrets(profile, environment, ()))
+    shown = found.lines
     lines = [*(("setup", line) for line in shown.setup), *(("test", line) for line in shown.test)]
     print_safe_text(f"{profile.name} proposes these commands for {repository}, in place of any that it has:")
     print_safe_text("\n".join(f"  {kind:<5}  {line}" for kind, line in lines))
     print_safe_text("A model wrote them after reading the repository, and they would run on this machine. Read each.")
-    if file := find_overriding_file(profile, repository, found.steps, environment):
+    folder = locate_runner_folder(environment, None)
+    secrets = gather_secrets(profile, environment, ())
+    steps = RepositorySteps(parse_command_lines(shown.setup, (), secrets), parse_command_lines(shown.test, (), secrets))
+    if file := find_overriding_file(profile, repository, steps, folder, environment):
         raise UserMistake(
             f"Nothing was saved: the profile {profile.name} has its own commands for {repository}, which count first. "
             f"To use these, write them into {file}"
         )
     if not (has_terminal() and click.confirm("Use them?", default=False)):
-        options = [word for kind, line in lines for word in (f"--{kind}", line)]
-        options += () if found.steps.setup else ("--setup", "none")
-        command = format_command_line(shell_join(("run", "tests", repository, "--agent", profile.name, *options)))
+        command = format_command_line(shell_join(list_accepting_words(found)))
         raise UserMistake(
             f"Nothing was saved: only a person accepts a model's commands. To use them, changed or not, run:\n{command}"
         )
-    save_commands(profile, repository, found.steps, environment)
+    save_typed_commands(profile, repository, folder, environment, setup=shown.setup, test=shown.test)
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     return _try_saved_commands(environment, profile.name, repository)
 
@@ -113,9 +122,23 @@ def _choose_profile(environment: Mapping[str, str], agent: str | None) -> AgentL
     return load_local_profile(names[0], folder, environment) if names else None
 
 
-async def _find_commands(environment: Mapping[str, str], profile: AgentLaunchProfile, repository: str) -> FoundCommands:
-    async with stay_awake_for_work(environment, has_attempt=lambda: True):
-        return await search_commands(environment, profile, repository, _tell)
+async def _find_commands(environment: Mapping[str, str], profile: str, repository: str) -> CommandSearch:
+    """Have the bot post the search, and take that job here. Raises UserMistake and Outage."""
+    jobs = LocalJobs(environment, _tell, only=[name_search(profile, repository)])
+    async with aclosing(jobs.bot), stay_awake_for_work(environment, has_attempt=lambda: True):
+        await jobs.bot.call(SEARCH, SearchRequest("start", profile, repository, is_done_by_caller=True))
+        try:
+            while True:
+                await jobs.loop.run_until_idle()
+                match await jobs.bot.call(SEARCH, SearchRequest("read", profile, repository)):
+                    case []:
+                        raise UserMistake("The search was stopped, or the bot has restarted: repeat the command.")
+                    case [search] if not search.is_running:
+                        return search
+                await asyncio.sleep(POLL_INTERVAL_SECONDS)
+        finally:
+            with suppress(Outage):
+                await jobs.bot.call(SEARCH, SearchRequest("discard", profile, repository))
 
 
 def _try_saved_commands(environment: Mapping[str, str], profile_name: str, repository: str) -> int:

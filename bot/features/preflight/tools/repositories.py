@@ -3,6 +3,8 @@
 from collections.abc import Iterator
 
 from bot.api.caller import Caller
+from bot.config.values import quote_for_error
+from bot.errors import UserMistake
 from bot.features.claims.barriers import list_agent_issues
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.runs.service.requesting import is_plan, list_issues_to_run
@@ -10,7 +12,17 @@ from bot.features.split.comment import parse_proposal
 from bot.features.split.names import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import IssueId, RepoId
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.model import State
+from bot.vocabulary import IssueId, RepoId, RepoName
+
+
+def resolve_repository(name: str, state: State) -> RepositorySnapshot:
+    """Return the repository called ``OWNER/REPO``. Raises UserMistake if the bot knows none."""
+    owner, _, repo = name.partition("/")
+    if (repository := state.resolve_repository_name(RepoName(owner, repo))) is None:
+        raise UserMistake(f"ecos does not follow {quote_for_error(name)}: `ecos status` lists its repositories")
+    return repository.snapshot
 
 
 def list_work_repositories(caller: Caller, plan: IssueId | None) -> list[RepoId]:

@@ -1,29 +1,39 @@
-"""Makes the checks that the bot can make, and has the runner's machine add its own."""
+"""Makes the checks that the bot can make, and has a runner add those of its machine."""
 
 import asyncio
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from itertools import chain
 from typing import Protocol
 
+from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
+from bot.errors import Outage
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.features.preflight.branch_rules import check_branch_rules
+from bot.features.preflight.jobs import MachineOrder
 from bot.features.preflight.report import (
     BaseTest,
     CommandChange,
     CommandOffer,
     CommandSearch,
+    LaterResults,
     PlannedAgent,
     Preflight,
     PreflightFinding,
     PreflightRequest,
     Problem,
+    SearchRequest,
 )
 from bot.features.preflight.rights import check_app_permissions, check_token_scopes
+from bot.features.preflight.tools.base_tests import BaseTestJobs
+from bot.features.preflight.tools.machine_checks import MachineChecks
 from bot.features.preflight.tools.repositories import list_work_repositories
+from bot.features.preflight.tools.searches import CommandSearches
 from bot.features.preflight.tools.time_limit import run_quick_check
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.handlers import RunService
+from bot.frozen import replace
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
@@ -32,17 +42,11 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import find_contained_work
 
 
-class RunnerMachine(Protocol):
-    """The checks that need the user's profiles and the runner's folder."""
+class CommandEditor(Protocol):
+    """Changes the accepted commands of the machine on which the bot runs."""
 
-    async def add_checks(self, preflight: Preflight, *, test_bases: bool) -> Preflight: ...
-
-    def list_base_tests(self) -> tuple[BaseTest, ...]: ...
-
-    def list_searches(self) -> tuple[CommandSearch, ...]: ...
-
-    async def change_commands(self, change: CommandChange) -> None:
-        """Do what the operator has asked for. Raises CommandsRefused and Misconfigured."""
+    async def save_commands(self, change: CommandChange) -> None:
+        """Save what the operator has typed or accepted. Raises CommandsRefused and Misconfigured."""
 
     async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
         """Propose test commands by the files of ``repositories``. Raises Outage and Misconfigured."""
@@ -54,10 +58,28 @@ class RunnerMachine(Protocol):
 class PreflightService:
     """Answers the terminal and the dashboard."""
 
-    def __init__(self, run_service: RunService) -> None:
+    def __init__(self, run_service: RunService, leader: LeaderHandlers) -> None:
         self._run_service = run_service
-        self.machine: RunnerMachine | None = None
-        """Only ``ecos up`` sets this, since a server runs no repository's code."""
+        self.editor: CommandEditor | None = None
+        """Only ``ecos up`` has one, since a server runs no repository's code."""
+        calls = run_service.jobs.calls
+        self.base_tests = run_service.jobs.add_kind(BaseTestJobs)
+        self._checks = MachineChecks(calls, self.base_tests)
+        self._searches = CommandSearches(calls.ports.job_board)
+        self._check_machine = leader.wrap("preflight.machine", MachineOrder, Preflight, self._checks.check_machines)
+        self._fetch_results = leader.wrap("preflight.results", Nothing, LaterResults, self._list_results)
+        self.list_base_tests = leader.wrap("preflight.base_tests", Nothing, tuple[BaseTest, ...], self._list_tests)
+        self.handle_search = leader.wrap(
+            "preflight.search", SearchRequest, tuple[CommandSearch, ...], self._searches.handle_request
+        )
+
+    def attach_machine(
+        self, editor: CommandEditor, wake_runner: Callable[[], None], tell: Callable[[str], None]
+    ) -> None:
+        """Say that this process also does jobs, as ``ecos up`` does. ``tell`` prints the results that come later."""
+        self.editor = editor
+        self._checks.wake_runner = wake_runner
+        self.base_tests.tell = self._searches.tell = tell
 
     async def check_work(self, caller: Caller, params: PreflightRequest) -> Preflight:
         """Make the quick checks, and start the slow ones."""
@@ -66,35 +88,53 @@ class PreflightService:
         state = caller.state
         repos = list_work_repositories(caller, plan)
         if plan is None:
-            repos = sorted({*repos, *self._list_searched_repositories(caller)})
+            repos = sorted({*repos, *await self._list_searched_repositories(caller)})
         profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
         connected_names = self._find_connected_profiles(caller, plan)
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
-        expects_runner = plan or profiles or self.machine
+        expects_runner = plan or profiles or self.editor
         if not (repos and expects_runner):
             return Preflight()
-        preflight = Preflight(
+        agents = tuple(PlannedAgent(row.name, row.limits, row in connected) for row in connected or profiles)
+        order = MachineOrder(
             repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
-            agents=tuple(
-                PlannedAgent(row.name, row.limits, is_connected=row in connected) for row in connected or profiles
-            ),
-            findings=(
-                *_check_agents(connected, repos, caller),
-                *await _check_github(caller, repos),
-                *_check_adoption(repos, state),
-            ),
+            test_bases=params.test_bases,
+            profiles=tuple(agent.profile for agent in agents),
+            are_connected=bool(connected),
         )
-        if self.machine is None:
-            return preflight
-        return await self.machine.add_checks(preflight, test_bases=params.test_bases)
+        of_github, of_machine = await asyncio.gather(_check_github(caller, repos), self._ask_runner(caller, order))
+        findings = (
+            *_check_agents(connected, repos, caller),
+            *of_github,
+            *_check_adoption(repos, state),
+            *of_machine.findings,
+        )
+        return replace(
+            of_machine, repositories=order.repositories, agents=agents, findings=tuple(dict.fromkeys(findings))
+        )
 
-    async def list_base_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
-        return self.machine.list_base_tests() if self.machine else ()
+    async def fetch_later_results(self, caller: Caller) -> LaterResults:
+        """Ask the leader for the tests and searches. A page does without them while the group has none."""
+        with suppress(Outage):
+            return await self._fetch_results(caller, Nothing())
+        return LaterResults()
 
-    def _list_searched_repositories(self, caller: Caller) -> list[RepoId]:
+    async def _ask_runner(self, caller: Caller, order: MachineOrder) -> Preflight:
+        try:
+            return await self._check_machine(caller, order)
+        except Outage as outage:
+            return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", str(outage)),))
+
+    async def _list_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
+        return self.base_tests.list_tests()
+
+    async def _list_results(self, _: Caller, __: Nothing) -> LaterResults:
+        return LaterResults(self.base_tests.list_tests(only_watched=True), self._searches.list_searches())
+
+    async def _list_searched_repositories(self, caller: Caller) -> list[RepoId]:
         """List the visible repositories for which an agent's commands await a person, also if their work has ended."""
-        names = {search.repository for search in self.machine.list_searches()} if self.machine else set()
+        names = {search.repository for search in (await self.fetch_later_results(caller)).searches}
         repositories = caller.state.repositories.items()
         return [repo for repo, known in repositories if repo in caller.sees and str(known.snapshot.name) in names]
 

@@ -13,6 +13,8 @@ from bot.features.runs.pin_arguments import ProfileName
 from bot.record.merge_tests import RepositoryPattern
 
 MAX_PROFILES_PER_RUNNER = 100
+MACHINE_PROFILE = "terminal"
+"""The name under which the operator offers a machine, which may have no profile yet. No agent can have this name."""
 RepositoryPatterns = Annotated[tuple[RepositoryPattern, ...], Meta(max_length=5_000)]
 
 

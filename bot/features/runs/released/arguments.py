@@ -55,8 +55,6 @@ class TakeReading(Arguments, frozen=True):
 
     name: str
     limits: ProfileLimits
-    own_profile: ProfileName | None = None
-    """The profile for a reading that the caller has begun itself. The bot then only books its time and money."""
 
 
 class ReadingGrant(Struct, frozen=True, kw_only=True):

@@ -18,10 +18,9 @@ from bot.frozen import replace
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, Readiness, Taker, TakerReviewer
-from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.plain import from_plain, to_plain
-from bot.record.readings import PLANNING_KIND, PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
+from bot.record.readings import PLANNING_KIND, PlanningOrder
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
@@ -102,12 +101,6 @@ class ReleasedJobHandlers:
         return False
 
     async def _take_reading(self, caller: Caller, params: types.TakeReading) -> types.TakeReadingResult:
-        if params.own_profile:
-            job = Job(kind=PLANNING_KIND, subject=params.name, owners=(params.own_profile,))
-            order = PlanningOrder(ReadingJob(params.name, params.own_profile, "", (), (), ()), ReadingOrder(1))
-            self._board.posted.append(
-                PostedJob(job=job, order=order, result_type=ReadingResult, on_change=lambda: None, uses_agent=True)
-            )
         posted = self._board.find_posted(Job(kind=PLANNING_KIND, subject=params.name))
         if posted is None:
             return types.TakeReadingResult()

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import Any
+from typing import Any, TypeVar
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -11,11 +11,10 @@ from bot.features.runs.jobs import arguments as types
 from bot.features.runs.jobs.booking import JobUseCalled
 from bot.features.runs.jobs.watcher import restore_leases
 from bot.features.runs.reviews.rules import is_worth_logging
-from bot.features.runs.service.agent_callers import build_agent_caller
 from bot.features.runs.service.jobs.kind import JobKind, build_view
 from bot.features.runs.service.jobs.posted import PostedJobs
 from bot.features.runs.service.jobs.table import JOB_KINDS
-from bot.features.runs.service.jobs.takers import describe_takers, renew_offers
+from bot.features.runs.service.jobs.takers import build_taker_caller, describe_takers, renew_offers
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -25,6 +24,8 @@ from bot.orchestrator.jobs.rights import find_job_obstacle, is_own_job
 from bot.record.draft import CrewFault
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, find_job_booking
+
+Kind = TypeVar("Kind", bound=JobKind[Any])
 
 
 class JobService:
@@ -37,6 +38,12 @@ class JobService:
         self._runner_calls = runner_calls
         self._posted_jobs = PostedJobs(calls, runner_calls)
         self.board.sources = [kind.list_jobs for kind in self.kinds.values()]
+
+    def add_kind(self, kind_type: type[Kind]) -> Kind:
+        """Add a kind of a feature that builds on this one. Its jobs come last."""
+        kind = self.kinds[kind_type.name] = kind_type(self.calls, self._runner_calls)
+        self.board.sources = [*self.board.sources, kind.list_jobs]
+        return kind
 
     async def take_job(self, caller: Caller, request: types.TakeJob) -> types.TakeResult:
         """Note which runner is there, and lease it the first job whose turn it is."""
@@ -73,7 +80,7 @@ class JobService:
             if is_this_runner(lease.taker) and lease.token not in request.held:
                 board.mark_lost(lease)
         faults = {profile.name: profile.fault for profile in request.profiles if caller.grant == OPERATOR_GRANT}
-        for posted in board.posted:
+        for posted in [*board.posted]:
             job = posted.job
             is_for_nobody = job.is_personal and job.readiness is Readiness.READY and board.explain_wait(job)
             if is_for_nobody and (fault := faults.get(job.owners[0])):
@@ -110,7 +117,7 @@ class JobService:
 
     async def describe_lease(self, caller: Caller, lease: Lease) -> types.LeasedJob | None:
         """Return the job of ``lease`` with its order and its allowance, or None if it cannot begin."""
-        agent = await build_agent_caller(caller, lease.taker.agent)
+        agent = await build_taker_caller(caller, lease.taker.agent)
         if (order := await self._get_kind(lease).build_order(agent, lease)) is None:
             return None
         booking = find_job_booking(lease.token, caller.state)
@@ -136,7 +143,7 @@ class JobService:
             return types.ReportResult()
         lease.silent_checks = 0
         kind = self._get_kind(lease)
-        agent = await build_agent_caller(caller, lease.taker.agent)
+        agent = await build_taker_caller(caller, lease.taker.agent)
         is_recorded = False
         if report.result is not None and report.order_number == _get_order_number(lease):
             await self._record_use(caller, report, has_ended=False)  # The result may end the job.

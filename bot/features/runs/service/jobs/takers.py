@@ -1,10 +1,11 @@
 """Describes the profiles with which a runner asks for jobs, and keeps the stored offers in step with them."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob
+from bot.features.runs.jobs.arguments import MACHINE_PROFILE, OfferedProfile, TakeJob
 from bot.features.runs.merge_test_facts import MergeTestOfferCalled
 from bot.features.runs.service.agent_callers import build_agent_caller, validate_profile_name
 from bot.features.runs.service.jobs.merge_tests import MergeTestJobs
@@ -20,14 +21,23 @@ async def describe_takers(caller: Caller, request: TakeJob) -> list[Taker]:
     """Describe the usable profiles of ``request``. One that the bot does not know may have run for another bot."""
     profiles = [profile for profile in request.profiles if not profile.fault]
     if caller.grant == OPERATOR_GRANT:
-        profiles = [profile for profile in profiles if find_agent_by_name(profile.name, caller.state)]
+        profiles = [
+            row for row in profiles if row.name == MACHINE_PROFILE or find_agent_by_name(row.name, caller.state)
+        ]
     else:
         profiles = profiles[:1]
     return [await _describe_taker(caller, request, profile) for profile in profiles]
 
 
+async def build_taker_caller(caller: Caller, profile: str) -> Caller:
+    """Return the caller with whose rights ``profile`` does jobs: its agent, or for a machine the operator."""
+    if caller.grant == OPERATOR_GRANT and profile == MACHINE_PROFILE:
+        return replace(caller, for_terminal=True)
+    return await build_agent_caller(caller, profile)
+
+
 async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProfile) -> Taker:
-    agent = await build_agent_caller(caller, profile.name)
+    agent = await build_taker_caller(caller, profile.name)
     reviewer = None
     if offered := profile.reviewer:
         limits = convert_limits_to_settings(offered.limits)

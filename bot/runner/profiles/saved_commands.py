@@ -4,17 +4,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from bot.cli.agents.repository_commands.lines import format_command_lines, parse_command_lines
-from bot.cli.agents.run_control import locate_runner_folder
-from bot.features.preflight.report import PlannedCommands
+from bot.features.preflight.report import CommandChange, PlannedCommands
 from bot.features.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
+from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests, locate_user_profiles
+from bot.runner.folder import Folder
+from bot.runner.profiles.recorded import load_local_profile
 from bot.toolchains.project_command import ProjectCommand
 
 
-def describe_commands(profile: AgentLaunchProfile, repository: str, environment: Mapping[str, str]) -> PlannedCommands:
+def describe_commands(
+    profile: AgentLaunchProfile, repository: str, folder: Folder, environment: Mapping[str, str]
+) -> PlannedCommands:
     """Return the commands that apply to ``repository`` without secrets, and whether the profile's file has some."""
     secrets = gather_secrets(profile, environment, ())
     setup = profile.setup_commands_for(repository)
@@ -31,30 +34,34 @@ def describe_commands(profile: AgentLaunchProfile, repository: str, environment:
         setup=tuple(map(format_masked, setup)),
         test=tuple(map(format_masked, test)),
         lines=format_command_lines(RepositorySteps(setup, test), secrets),
-        profile_file=str(_locate_profile_file(profile, environment) or "") if has_own_commands else "",
+        profile_file=str(_locate_profile_file(profile, folder, environment) or "") if has_own_commands else "",
     )
 
 
 def find_overriding_file(
-    profile: AgentLaunchProfile, repository: str, steps: RepositorySteps, environment: Mapping[str, str]
+    profile: AgentLaunchProfile, repository: str, steps: RepositorySteps, folder: Folder, environment: Mapping[str, str]
 ) -> Path | None:
     """Return the file of ``profile`` if it has other commands for ``repository``, which count before ``steps``."""
     changed = replace(profile, accepted={repository.casefold(): steps})
     is_setup_used = steps.setup is None or changed.setup_commands_for(repository) == steps.setup
     is_test_used = steps.test is None or changed.test_commands_for(repository) == steps.test
-    return None if is_setup_used and is_test_used else _locate_profile_file(profile, environment)
+    return None if is_setup_used and is_test_used else _locate_profile_file(profile, folder, environment)
 
 
-def _locate_profile_file(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Path | None:
-    source = locate_runner_folder(environment, None).read_profile_source(profile.name)
+def _locate_profile_file(profile: AgentLaunchProfile, folder: Folder, environment: Mapping[str, str]) -> Path | None:
+    source = folder.read_profile_source(profile.name)
     return (source and source.path) or locate_user_profiles(environment)
 
 
-def save_commands(
-    profile: AgentLaunchProfile, repository: str, changes: RepositorySteps, environment: Mapping[str, str]
+def _save_commands(
+    profile: AgentLaunchProfile,
+    repository: str,
+    changes: RepositorySteps,
+    folder: Folder,
+    environment: Mapping[str, str],
 ) -> None:
     """Replace those lists of accepted commands that ``changes`` has. Raises CommandsRefused and Misconfigured."""
-    if file := find_overriding_file(profile, repository, changes, environment):
+    if file := find_overriding_file(profile, repository, changes, folder, environment):
         raise CommandsRefused("in-profile", repository, str(file))
     accepted = load_accepted_tests(environment).get(repository.casefold(), RepositorySteps())
     steps = RepositorySteps(
@@ -67,12 +74,13 @@ def save_commands(
 def save_typed_commands(
     profile: AgentLaunchProfile,
     repository: str,
+    folder: Folder,
     environment: Mapping[str, str],
     *,
     setup: Sequence[str] | None,
     test: Sequence[str] | None,
 ) -> bool:
-    """Replace the lists for which there are lines, and return whether any differs. Raises as ``save_commands``."""
+    """Replace the lists for which there are lines, and return whether any differs. Raises as ``save_change``."""
     secrets = gather_secrets(profile, environment, ())
     current_setup = profile.setup_commands_for(repository)
     current_test = profile.test_commands_for(repository)
@@ -83,5 +91,19 @@ def save_typed_commands(
         changes = replace(changes, test=typed)
     if changes == RepositorySteps():
         return False
-    save_commands(profile, repository, changes, environment)
+    _save_commands(profile, repository, changes, folder, environment)
     return True
+
+
+def save_change(change: CommandChange, folder: Folder, environment: Mapping[str, str]) -> None:
+    """Save the lines of a form, unless others have come in between. Raises CommandsRefused and Misconfigured."""
+    profile = AgentLaunchProfile("", accepted=load_accepted_tests(environment))
+    if change.profile:
+        profile = load_local_profile(change.profile, folder, environment)
+    current = describe_commands(profile, change.repository, folder, environment).lines
+    typed = change.typed
+    if current == typed:  # The form was sent twice.
+        return
+    if change.version not in (None, current.compute_version()):
+        raise CommandsRefused("changed-meanwhile", change.repository)
+    save_typed_commands(profile, change.repository, folder, environment, setup=typed.setup, test=typed.test)

@@ -1,16 +1,17 @@
-"""Lets a profile's agent try commands in a scratch checkout, and returns the list that it answers with."""
+"""Lets a profile's agent try commands in a scratch checkout, and reports the list that it answers with."""
 
 import asyncio
 import platform
 from collections.abc import Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 
-from bot.errors import UserMistake
+from bot.errors import EcosError, UserMistake
+from bot.features.preflight.jobs import SearchOrder, SearchResult
 from bot.features.preflight.report import CommandResult
 from bot.record.draft import CrewFault
 from bot.record.readings import ReadingOrder
+from bot.runner.agents.command_lines import format_command_lines
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.reviewing.asking import MAX_ANSWERS
@@ -18,32 +19,52 @@ from bot.runner.attempt.reviewing.prompt import render_correction_prompt
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.jobs.command_finder.answer import AnswerRules, FoundCommands, InvalidCommands, read_found_commands
 from bot.runner.jobs.command_finder.prompt import FinderSituation, render_finder_prompt
-from bot.runner.jobs.own_reading import run_own_reading
+from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
-from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
+from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.system.files import remove_tree
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
 
 
-async def find_commands(parts: RunnerParts, base: BaseCommit, current: Sequence[CommandResult]) -> FoundCommands:
-    """Ask the agent for the commands that test ``base``, whose ``current`` ones it is shown. Nothing is saved.
+async def run_job(session: JobSession) -> None:
+    """Report what the agent has found, or why it has found nothing. No command is saved. Raises Outage."""
+    secrets = session.parts.gather_secrets()
+    try:
+        found = await _find_commands(session, session.read_order(SearchOrder).repository)
+        result = SearchResult(format_command_lines(found.steps, secrets), found.note)
+    except (EcosError, OSError) as error:
+        result = SearchResult(fault=secrets.mask(str(error)))
+    await session.report(result)
 
-    Raises UserMistake if it gives no valid answer, and Outage, OSError and CannotStart.
-    """
-    parts.folder.create_subfolders()
-    files = parts.folder.get_command_finder_files(base.repository)
-    if not (lock := files.try_lock()):
-        raise UserMistake(f"An agent is looking for the commands of {base.repository} already: wait for its answer")
-    with closing(lock):
+
+async def _find_commands(session: JobSession, repository: str) -> FoundCommands:
+    parts = session.parts
+    replace(parts, profile=parts.profile.without_steps()).check_programs()
+    files = parts.folder.get_command_finder_files(repository)
+    async with session.use_files(files):
+        base = await fetch_default_branch(parts, repository)
+        current = await _try_current_commands(parts, base)
+        agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
+        session.count_agent(agent)
         try:
-            tester = CommitTester(parts, files, files.log)
-            return await run_own_reading(parts, partial(_ask_in_checkout, tester, base, current))
+            return await _ask_in_checkout(CommitTester(parts, files, files.log), base, current, agent)
         finally:
             with suppress(OSError):  # The next search tries again.
                 await asyncio.to_thread(remove_tree, files.scratch)
+
+
+async def _try_current_commands(parts: RunnerParts, base: BaseCommit) -> Sequence[CommandResult]:
+    """Return how the current commands do, so that the agent learns how they fail. A recent result will do."""
+    results: Sequence[CommandResult] = ()
+    if has_base_commands(parts.profile, base.repository):
+        detail = f"Trying the current commands of {base.repository} on {base.branch} first."
+        parts.report(RunnerEvent(event="notice", detail=detail))
+        results = (await run_base_test(parts, base, RESULT_LIFETIME_SECONDS)).commands
+    return results or list_unrun_commands(parts, base.repository)
 
 
 async def _ask_in_checkout(

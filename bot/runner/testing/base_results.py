@@ -1,17 +1,19 @@
 """Runs a profile's commands on a default branch, and describes the result for a preflight."""
 
+import time
 from dataclasses import replace
+from hashlib import sha256
 
-from bot.cli.agents.repository_commands.lines import format_whole_command
 from bot.errors import UserMistake
 from bot.features.preflight.report import BaseTest, CommandOutcome, CommandResult
+from bot.runner.agents.command_lines import format_whole_command
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
-from bot.runner.testing.baselines import run_suite_on_base
+from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
@@ -37,16 +39,24 @@ def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
     return has_tests or bool(profile.setup_commands_for(repository))
 
 
-async def run_base_test(parts: RunnerParts, base: BaseCommit) -> BaseTest:
+def digest_conditions(profile: AgentLaunchProfile, repository: str, commit: str) -> str:
+    """Return a digest that changes with ``commit`` and with ``profile``, but not with other repositories' commands."""
+    accepted = profile.accepted.get(repository.casefold())
+    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None)
+    return sha256(ascii(conditions).encode()).hexdigest()
+
+
+async def run_base_test(parts: RunnerParts, base: BaseCommit, max_age_seconds: float = 0) -> BaseTest:
     """Test ``base`` as the runner does, which then knows the result too. Raises Outage and OSError."""
+    not_before = time.time() - max_age_seconds
     profile = parts.profile
     log = parts.folder.get_base_branch_files(base.repository).log
     test = BaseTest(profile.name, base.repository, base.branch, log=str(log))
     secrets = parts.gather_secrets()
     try:
-        run = await run_suite_on_base(
-            replace(parts, report=lambda _: None), base, log, with_tests=not profile.tests_first
-        )
+        quiet_parts = replace(parts, report=lambda _: None)
+        baseline = await prepare_base(quiet_parts, base, log, with_tests=not profile.tests_first)
+        run = await baseline.run(not_before)
     except CannotStart as error:
         return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
     test = replace(test, uncovered_folders=await _read_uncovered_folders(parts, base))

@@ -1,23 +1,42 @@
-"""Proposes and saves test commands for the dashboard of ``ecos up``. No command comes from a form."""
+"""Lets the dashboard of ``ecos up`` propose and save the test commands of this machine."""
 
+import asyncio
 import json
 from collections.abc import Sequence
 from hashlib import sha256
 
+from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals, load_likely_profiles
 from bot.cli.terminal import Terminal
-from bot.features.preflight.report import CommandOffer
+from bot.features.preflight.report import CommandChange, CommandOffer
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
+from bot.runner.profiles.saved_commands import save_change
 from bot.vocabulary import RepoName
 
 
-def fetch_offer(terminal: Terminal, repositories: Sequence[str]) -> CommandOffer:
-    return _build_offer(terminal, _fetch_proposals(terminal, repositories))
+class LocalCommandEditor:
+    """The ``CommandEditor`` of ``ecos up``. It makes one change at a time."""
+
+    def __init__(self, terminal: Terminal) -> None:
+        self._terminal = terminal
+        self._saving = asyncio.Lock()
+
+    async def save_commands(self, change: CommandChange) -> None:
+        settings = self._terminal.load_settings()
+        async with self._saving:
+            await asyncio.to_thread(save_change, change, locate_runner_folder(settings, None), settings)
+
+    async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
+        return _build_offer(self._terminal, await asyncio.to_thread(_fetch_proposals, self._terminal, repositories))
+
+    async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:
+        async with self._saving:
+            return await asyncio.to_thread(_accept_offer, self._terminal, repositories, version)
 
 
-def accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:
+def _accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:
     """Save the proposed commands if they are those that the user saw. Return whether they are."""
     proposals = _fetch_proposals(terminal, repositories)
     if _build_offer(terminal, proposals).version != version:

@@ -3,36 +3,35 @@
 import asyncio
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file
 from bot.errors import EcosError
+from bot.features.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.features.preflight.operations import BASE_TESTS, CHECK
 from bot.features.preflight.report import BaseTest, Preflight, PreflightFinding, PreflightRequest, Problem
 from bot.messaging.jsonrpc import Nothing
 from bot.system.event_loop import new_event_loop
-
-if TYPE_CHECKING:
-    from bot.cli.preflight.machine import LocalMachine
+from bot.system.tasks import cancel_and_wait
 
 POLL_INTERVAL_SECONDS = 0.5
 
 
 class PreflightClient:
-    """Asks the bot, and checks this machine itself unless ``ecos up`` has done that. Close it after use."""
+    """Asks the bot, and takes the jobs itself if no runner has done so. Close it after use."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         self._environment = {**environment, "ECOS_TOKEN": "", "ECOS_URL": ""}
         self._loop = asyncio.Runner(loop_factory=new_event_loop)
-        self._machine: LocalMachine | None = None
+        self._running: tuple[LocalJobs, asyncio.Task[None]] | None = None
 
     def close(self) -> None:
-        """End the tests that this process runs. Those of ``ecos up`` go on."""
-        if self._machine:
-            self._loop.run(self._machine.aclose())
+        """End the tests that this process runs. Those of other runners go on."""
+        if self._running:
+            self._loop.run(_stop_jobs(*self._running))
         self._loop.close()
 
     def check_work(self, request: PreflightRequest) -> Preflight:
@@ -42,13 +41,17 @@ class PreflightClient:
             # The user's own token and profiles have nothing to do with a demo.
             if preflight.is_machine_checked or not preflight.repositories or is_demo(self._environment):
                 return preflight
-            settings = normalize_environment(merge_settings_file(self._environment))
+            return self._loop.run(self._check_here(request))
         except EcosError as error:
             return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "ecos", str(error)),))
-        from bot.cli.preflight.machine import LocalMachine  # noqa: PLC0415 the runner takes long to import
 
-        self._machine = LocalMachine(settings)
-        return self._loop.run(self._machine.add_checks(preflight, test_bases=request.test_bases))
+    async def _check_here(self, request: PreflightRequest) -> Preflight:
+        settings = normalize_environment(merge_settings_file(self._environment))
+        kinds = (PREFLIGHT_KIND, BASE_TEST_KIND) if request.test_bases else (PREFLIGHT_KIND,)
+        jobs = LocalJobs(settings, lambda _: None, machine_kinds=kinds)
+        await jobs.loop.take_job()  # From now on, the bot knows that a runner is there.
+        self._running = jobs, asyncio.create_task(jobs.loop.run())
+        return await jobs.bot.call(CHECK, request)
 
     def wait_for_base_tests(self, preflight: Preflight) -> Iterator[BaseTest]:
         """Yield the result of each test that was still running in ``preflight``, once it has ended."""
@@ -65,9 +68,13 @@ class PreflightClient:
         return test
 
     def _list_base_tests(self) -> tuple[BaseTest, ...]:
-        if self._machine:
-            return self._machine.list_base_tests()
         try:
             return call_as_operator(self._environment, BASE_TESTS, Nothing())
         except EcosError:  # The bot has ended, and its tests with it.
             return ()
+
+
+async def _stop_jobs(jobs: LocalJobs, task: asyncio.Task[None]) -> None:
+    await cancel_and_wait(task)
+    await jobs.loop.sign_off()
+    await jobs.bot.aclose()

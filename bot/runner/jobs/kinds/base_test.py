@@ -1,0 +1,39 @@
+"""Tests a default branch for a preflight, or looks whether the cause of a known problem may have gone."""
+
+import asyncio
+from dataclasses import replace
+
+from bot.errors import EcosError
+from bot.features.preflight.jobs import BaseState, BaseTestResult
+from bot.features.preflight.report import BaseTest
+from bot.features.runs.jobs.arguments import MACHINE_PROFILE
+from bot.runner.jobs.session import JobSession
+from bot.runner.profiles.recorded import load_local_profile
+from bot.runner.testing.base_results import digest_conditions, fetch_default_branch, has_base_commands, run_base_test
+
+
+async def run_job(session: JobSession) -> None:
+    """Run the test if it is due, or if its commit or its profile has changed. Raises Outage."""
+    known = session.read_order(BaseState)
+    parts = session.parts
+    repository = known.test.repository
+    try:
+        if parts.profile.name == MACHINE_PROFILE:
+            # Nothing runs with a profile that can no longer be loaded, such as one without its wrapper.
+            profile = await asyncio.to_thread(load_local_profile, known.test.profile, parts.folder, parts.settings)
+            parts = replace(parts, profile=profile)
+        if not has_base_commands(parts.profile, repository):
+            await session.report(BaseTestResult(None))
+            return
+        base = await fetch_default_branch(parts, repository)
+        conditions = digest_conditions(parts.profile, repository, base.commit)
+        if conditions != known.conditions:
+            known = BaseState(BaseTest(known.test.profile, repository, base.branch, is_running=True), conditions)
+            await session.report(BaseTestResult(known))
+        if known.test.is_running:
+            await session.report(BaseTestResult(replace(known, test=await run_base_test(parts, base))))
+    except (EcosError, OSError) as error:
+        if known.test.is_running:  # Otherwise the next look tries again.
+            detail = parts.gather_secrets().mask(str(error))
+            test = BaseTest(known.test.profile, repository, known.test.branch, "not-run", detail=detail)
+            await session.report(BaseTestResult(replace(known, test=test)))

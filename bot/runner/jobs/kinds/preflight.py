@@ -1,0 +1,167 @@
+"""Checks this machine for a preflight: profiles, test commands, the runner's token and the disk."""
+
+import asyncio
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from itertools import chain
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from bot.config.variables import get_data_dir
+from bot.errors import Misconfigured
+from bot.features.preflight.jobs import BaseState, MachineOrder, MachineReport
+from bot.features.preflight.report import BaseTest, PlannedReviewer, PreflightFinding, Problem
+from bot.features.preflight.rights import check_token_scopes
+from bot.features.preflight.tools.time_limit import run_quick_check
+from bot.features.runs.jobs.arguments import MACHINE_PROFILE
+from bot.github import reader
+from bot.github.objects import GitHubShape
+from bot.github.port import Call
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles
+from bot.runner.git.clone import BareClone
+from bot.runner.git.program import GitFailed
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.jobs.session import JobSession
+from bot.runner.parts import RunnerParts
+from bot.runner.profiles.recorded import load_recorded_profile
+from bot.runner.profiles.saved_commands import describe_commands
+from bot.runner.testing.base_results import digest_conditions, has_base_commands
+from bot.system.disk import BYTES_PER_MB, measure_disk_space
+from bot.vocabulary import RepoName
+
+MAX_PARALLEL_REPOSITORIES = 8
+_REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", re.IGNORECASE)
+"""Matches git's words for a lack of rights, as opposed to an outage."""
+
+
+async def run_job(session: JobSession) -> None:
+    """Report the findings, and the default branches that can be tested. No code of a repository runs. Raises Outage."""
+    await session.report(await check_machine(session.parts, session.read_order(MachineOrder)))
+
+
+async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineReport:
+    """Check the runner's profile or, for the operator's machine, those that are likely to work."""
+    is_operators_machine = parts.profile.name == MACHINE_PROFILE
+    findings: list[PreflightFinding] = []
+    profiles = [parts.profile]
+    try:
+        findings += _check_disks(parts.folder.root, *([get_data_dir(parts.settings)] if is_operators_machine else ()))
+        if is_operators_machine:
+            profiles = await asyncio.to_thread(_load_likely_profiles, parts, order)
+    except Misconfigured as error:
+        return MachineReport(findings=(*findings, PreflightFinding(Problem.BROKEN_PROFILE, detail=str(error))))
+    # No code runs on a guess, which may lack a wrapper.
+    is_only_profile = len(profiles) == 1 and bool(profiles[0].command)
+    is_choice_known = is_only_profile or not is_operators_machine or order.are_connected
+    checker = _ProfileChecker(replace(order, test_bases=order.test_bases and is_choice_known and not findings))
+    findings += chain.from_iterable(
+        await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
+    )
+    return MachineReport(
+        commands=tuple(
+            describe_commands(profile, name, parts.folder, parts.settings)
+            for profile in profiles
+            for name in order.repositories
+        ),
+        findings=tuple(findings),
+        reviewers=tuple(PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
+        bases=tuple(sorted(checker.bases, key=lambda base: (base.test.profile, base.test.repository))),
+    )
+
+
+def _load_likely_profiles(parts: RunnerParts, order: MachineOrder) -> list[AgentLaunchProfile]:
+    """Load the profiles of the bot's runners on this machine, or else the user's own. Raises Misconfigured.
+
+    A user without any gets a profile that has only the accepted commands.
+    """
+    settings = parts.settings
+    recorded = [*filter(None, (load_recorded_profile(name, parts.folder, settings) for name in order.profiles))]
+    # The bot also knows a profile that has only planned, or looked for commands.
+    if recorded or order.are_connected:
+        return recorded
+    own = [profile for profile in load_profiles(None, settings).values() if not profile.is_shipped]
+    return own or [AgentLaunchProfile("", accepted=load_accepted_tests(settings))]
+
+
+class _ProfileChecker:
+    """Checks profiles in the repositories of ``order``, and collects the default branches to test."""
+
+    def __init__(self, order: MachineOrder) -> None:
+        self.bases: list[BaseState] = []
+        self._order = order
+        self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
+
+    async def check_profile(self, parts: RunnerParts) -> list[PreflightFinding]:
+        """Check the profile's commands and programs, and what the runner's token may do."""
+        names = self._order.repositories
+        results = await asyncio.gather(
+            asyncio.to_thread(_check_programs, parts),
+            run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
+            *(run_quick_check(name, self._check_repository(parts, name)) for name in names),
+        )
+        secrets = parts.gather_secrets()
+        return [
+            *(PreflightFinding(Problem.NO_TESTS, name) for name in names if parts.profile.lacks_tests(name)),
+            *(replace(finding, detail=secrets.mask(finding.detail)) for finding in chain.from_iterable(results)),
+        ]
+
+    async def _check_repository(self, parts: RunnerParts, name: str) -> list[PreflightFinding]:
+        """Check that git may push to the repository ``name``, and note its default branch."""
+        profile = parts.profile
+        try:
+            remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
+            branch = remote.default_branch
+            is_to_be_tested = self._order.test_bases and has_base_commands(profile, name)
+            if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
+                test = BaseTest(profile.name, name, branch)
+                self.bases.append(BaseState(test, digest_conditions(profile, name, commit)))
+            with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
+                clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
+                async with self._git_slots:
+                    await clone.check_push_access(remote)
+        except (GitFailed, UnreadableRepository) as refusal:
+            if isinstance(refusal, GitFailed) and not _REFUSAL_PATTERN.search(str(refusal)):
+                raise
+            return [PreflightFinding(Problem.NO_PUSH, name, str(refusal))]
+        return []
+
+
+class _BranchCommit(GitHubShape):
+    sha: str
+
+
+class _ShownBranch(GitHubShape):
+    commit: _BranchCommit | None = None
+
+
+async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | None:
+    """Ask GitHub for the newest commit of ``branch``, which an empty repository lacks. Raises Outage."""
+    call = Call(None, "GET", f"/repos/{repository}/branches/{reader.quote_path_segment(branch)}")
+    shown = reader.parse_if_present(await parts.pulls.github.send(call), _ShownBranch, "a branch")
+    return shown.commit.sha if shown and shown.commit else None
+
+
+def _check_programs(parts: RunnerParts) -> list[PreflightFinding]:
+    try:
+        if parts.profile.command:
+            parts.check_programs()
+    except Misconfigured as error:
+        return [PreflightFinding(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
+    if reviewer := parts.profile.reviewer_profile:
+        try:
+            replace(parts, profile=reviewer).check_programs()
+        except Misconfigured as error:
+            return [PreflightFinding(Problem.BROKEN_REVIEWER, reviewer.name, str(error))]
+    return []
+
+
+def _check_disks(*folders: Path) -> Iterator[PreflightFinding]:
+    """Yield a finding for the first of ``folders`` that has little room. They mostly share a disk."""
+    for folder in folders:
+        with suppress(OSError):
+            if (space := measure_disk_space(folder)).is_low:
+                megabytes = space.free_bytes // BYTES_PER_MB
+                yield PreflightFinding(Problem.LOW_DISK, str(space.folder), str(megabytes))
+                return
