@@ -1,28 +1,28 @@
 """Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
-from bot.features.merging.candidate import WAIT
+from bot.features.merging.candidate import WAIT, MergeCandidate
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.forecast_data import HeldPull, LeftOut, MergeForecast, OmissionReason
 from bot.features.merging.judge import judge_merge
 from bot.features.merging.listing import MergeListing
-from bot.features.merging.pull_facts import MergeFacts, Reading
+from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
 from bot.features.merging.selection import (
     find_open_pulls,
     is_by_outsider,
     select_pulls,
     sort_for_merging,
 )
-from bot.features.merging.stored_facts import collect_stored_facts
-from bot.frozen import replace
+from bot.features.merging.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import compute_merge_order_around, is_pull
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.vocabulary import Index, IssueId
@@ -85,12 +85,14 @@ async def fetch_forecast(
 def _imagine_request(
     item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, *, waived: Collection[IssueId] | None
 ) -> MergeFacts:
-    """Return the stored facts of a new request. Those around a pull request are taken to merge one by one."""
+    """Return the stored facts of a new request. For a pull request, it also has those around it."""
     state = audience.state
-    pulls = {pinned.pull: pinned for pinned in pinned_pulls}
-    if is_pull(item, audience):
-        around = compute_merge_order_around(item, audience).free
-        pulls = {step.item: _pin_stored_pull(step.item, audience) for step in around} | pulls
+    around = (
+        {step.item: step for step in compute_merge_order_around(item, audience).free} if is_pull(item, audience) else {}
+    )
+    pulls = {pull: _pin_stored_pull(pull, audience) for pull in around} | {
+        pinned.pull: pinned for pinned in pinned_pulls
+    }
     if waived is None:
         waived = {
             pinned.pull
@@ -106,10 +108,23 @@ def _imagine_request(
         despite_checks=pulls.keys() <= {*waived},
         entry=Index(state.applied_index + 1),
     )
-    merge = replace(collect_stored_facts(request, audience, now), is_on=True)
-    if is_pull(item, audience):
-        return replace(merge, pulls={pull: replace(merge.pulls[pull], dependents=frozenset()) for pull in pulls})
-    return merge
+    if around:
+        return _collect_facts_one_by_one(request, around, audience)
+    return replace(collect_stored_facts(request, audience, now), is_on=True)
+
+
+def _collect_facts_one_by_one(
+    request: MergeRequest, steps: Mapping[IssueId, MergeStep], audience: Audience
+) -> MergeFacts:
+    """Collect the facts of pull requests that each get a request of their own, and so hold back no dependency."""
+    pulls: dict[IssueId, PullFacts] = {}
+    for pinned in request.pulls:
+        facts = collect_pull_facts(MergeCandidate(replace(request, pulls=(pinned,)), pinned, audience, request.at))
+        needed = steps[pinned.pull].first if pinned.pull in steps else ()
+        closers = (closer for item in needed for closer in audience.work.get_neighbours(item).closed_by)
+        ahead = tuple(pull for pull in sorted({*needed, *closers}) if pull in pulls)
+        pulls[pinned.pull] = replace(facts, awaited=ahead, needs=ahead, has_unmet_obstacle=False) if ahead else facts
+    return MergeFacts(request=request, pulls=pulls, now=request.at)
 
 
 def _pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:

@@ -147,7 +147,7 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
         yield Hold(MergeStage.EXPIRED, pinned.note)
     if facts.is_overruled:
         yield Hold(MergeStage.CHANGES_REQUESTED)
-    yield _judge_stopped_others(facts, {other.pull: other.stage for other in merge.request.pulls if other.has_stopped})
+    yield _judge_stopped_others(facts, merge.stopped)
     yield _require(facts, Reading.OBSTACLES)
     if facts.has_unmet_obstacle:
         yield Hold(MergeStage.DEPENDENCY)
@@ -223,9 +223,8 @@ def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
 
 def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
     """Stop a pull request if a dependent that was left out has dropped work or a conflict, or fails."""
-    requested = {pinned.pull for pinned in merge.request.pulls}
     for pull in facts.pinned.dependents:
-        if pull in requested:
+        if pull in merge.stages:
             continue
         other = merge.pulls[pull]
         yield _require(other, Reading.PULL)

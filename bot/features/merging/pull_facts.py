@@ -1,6 +1,8 @@
 """Defines the facts from which ``judge`` decides a merge. A fact that nobody has read holds nothing."""
 
+import dataclasses
 from enum import Enum, auto
+from functools import cached_property
 
 from bot.features.merging.candidate import AnnouncedCommit, Hold
 from bot.features.merging.check_reports import PullChecks
@@ -97,7 +99,7 @@ class PullFacts:
         return self.dependency_merged_at == FOREVER
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class MergeFacts:
     """What is known of a request to merge."""
 
@@ -108,6 +110,15 @@ class MergeFacts:
     is_on: bool = True
     was_just_judged: bool = False
     """Whether a recent verdict is repeated before its write. Related pull requests, which may be many, get one read."""
+
+    @cached_property
+    def stages(self) -> dict[IssueId, MergeStage]:
+        """The stage of each pull request of the request."""
+        return {pinned.pull: pinned.stage for pinned in self.request.pulls}
+
+    @cached_property
+    def stopped(self) -> dict[IssueId, MergeStage]:
+        return {pinned.pull: pinned.stage for pinned in self.request.pulls if pinned.has_stopped}
 
     def ignores_checks(self, facts: PullFacts) -> bool:
         """Return whether ``--despite-checks`` holds for a pull request."""

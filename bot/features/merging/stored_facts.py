@@ -15,7 +15,7 @@ from bot.features.merging.later_words import is_overruled
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, PullState
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import collect_dependency_findings
+from bot.orchestrator.say.dependency_findings import list_dependencies
 from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
@@ -114,7 +114,7 @@ def _list_needs(candidate: MergeCandidate) -> tuple[IssueId, ...]:
     ahead = candidate.list_waiting_ahead()
     expected = {pull, *candidate.list_merged_pulls(), *ahead}
     unexpected = [other.pull for other in candidate.request.pulls if other.pull not in expected]
-    open_items = {dependency.item for dependency in collect_dependency_findings(pull, audience).open}
+    open_items = {need.item for need in list_dependencies(pull, audience) if not (need.done or need.waived)}
     needs = _list_stand_in_pulls(candidate).intersection(ahead)
     # An issue with a pull request in each group is not finished by either.
     for group in (ahead, unexpected) if open_items else ():

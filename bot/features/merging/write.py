@@ -150,7 +150,8 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
 async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> Verdict:
     """Repeat the watcher's verdict with new facts. Raises Outage."""
     pull = candidate.pinned.pull
-    merge = replace(collect_stored_facts(candidate.request, candidate.audience, candidate.now), was_just_judged=True)
+    merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
+    merge = dataclasses.replace(merge, was_just_judged=True)
     if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
         merge.pulls[pull] = collect_pull_facts(candidate)
     return await FactReader(merge, candidate.audience, reads).fetch_verdict(pull)

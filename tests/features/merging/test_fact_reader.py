@@ -1,0 +1,239 @@
+"""What the state and GitHub show reaches the judge, up to the last look before the write."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
+from bot.features.merging.stored_facts import collect_stored_facts
+from bot.record.policy import Policy
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
+from bot.vocabulary import ItemState, PinKind, Relation
+from tests.features.merging.canned_harness import (
+    HEAD,
+    LONG_AGO,
+    NEW,
+    TIP,
+    USER_IDS,
+    CannedDesk,
+    format_time,
+    pin,
+    show_branch,
+    show_item,
+    show_pull,
+    show_user,
+)
+from tests.features.merging.judge_harness import APP, ASKED_AT, ISSUE, LIB, NOW, OTHER, SITE, list_rows, stop, wait
+
+MERGE = ReadyToMerge(TIP)
+PULL = "lib/pulls/9"
+MAIN = "lib/branches/main"
+FAILED_STATUS = {"statuses": [{"id": 1, "context": "ci", "state": "failure", "updated_at": format_time(NOW)}]}
+REVIEW = {"id": 1, "user": show_user("tom"), "state": "CHANGES_REQUESTED", "submitted_at": format_time(NOW)}
+CHANGES = {
+    "gone": (404, stop("closed")),
+    "closed": (show_pull(state="closed"), stop("closed")),
+    "merged": (show_pull(state="closed", merged_at=format_time(NOW), merge_commit_sha="m"), Merged("m")),
+    "trial merge": (show_pull(merge_commit_sha="m"), MERGE),
+    "pushed to": (show_pull(head=NEW), stop("new-commit")),
+    "retargeted": (show_pull(base="side"), stop("retargeted")),
+    "conflict": (show_pull(mergeable=False), stop("conflict")),
+    "draft": (show_pull(draft=True), stop("draft")),
+    "blocked": (show_pull(mergeable_state="blocked"), stop("protected")),
+    "just changed, without checks": (show_pull(updated_at=format_time(NOW)), WAIT),
+}
+
+
+@pytest.mark.parametrize("is_late", [False, True], ids=["first look", "last look"])
+@pytest.mark.parametrize(("shown", "verdict"), **list_rows(CHANGES))
+def test_change_of_a_pull_request_counts_up_to_the_last_look(shown, verdict, is_late):
+    assert CannedDesk(answers={PULL: (show_pull(), shown) if is_late else shown}).judge() == verdict
+
+
+ANSWERS = {
+    "base moves before the last look": ({MAIN: (show_branch(), show_branch(NEW))}, WAIT),
+    "failed check": (
+        {f"lib/commits/{HEAD}/status": FAILED_STATUS},
+        stop("checks-failed", "checks-failed", names=["ci"]),
+    ),
+    "later review": ({f"{PULL}/reviews": [REVIEW]}, stop("changes-requested")),
+    "description that ecos has not read": ({PULL: show_pull(body="Depends on #5")}, WAIT),
+    "description that is older than ecos's": (
+        {PULL: show_pull(body="Old", updated_at=format_time(LONG_AGO - 1_000))},
+        MERGE,
+    ),
+    "only some may push": ({"lib/rules/branches/main": [{"type": "update"}]}, stop("protected")),
+}
+
+
+@pytest.mark.parametrize(("answers", "verdict"), **list_rows(ANSWERS))
+def test_answer_of_github_holds_a_merge(answers, verdict):
+    assert CannedDesk(answers=answers).judge() == verdict
+
+
+def test_requester_who_has_lost_the_right_to_write_merges_nothing():
+    assert CannedDesk(by=Actor(USER_IDS["tom"], "tom")).judge() == stop("no-right")
+
+
+def test_stored_facts_hold_a_merge():
+    desk = CannedDesk()
+    desk.put(REPAIRS, LIB, RepairState(requests=(Request("asked:1", NOW, written=NOW),)))
+    assert desk.judge() == stop("changes-requested")
+    desk.state.policy = Policy(merge=False)
+    assert desk.judge() == stop("turned-off")
+
+
+def test_draft_is_marked_ready_and_a_branch_that_is_behind_is_updated():
+    assert CannedDesk(pin(ready_at=0), answers={PULL: show_pull(draft=True)}).judge() == MarkReady()
+    assert (
+        CannedDesk(pin(may_update=True), answers={PULL: show_pull(mergeable_state="behind")}).judge() == UpdateBranch()
+    )
+
+
+@pytest.mark.parametrize(
+    ("known", "shown", "verdict"),
+    [
+        (ItemState.OPEN, "open", stop("dependency")),
+        (ItemState.OPEN, "closed", WAIT),
+        (ItemState.CLOSED, "open", WAIT),
+        (ItemState.CLOSED, "closed", MERGE),
+    ],
+)
+def test_dependency_must_be_closed_both_in_the_state_and_on_github(known, shown, verdict):
+    desk = CannedDesk(answers={"lib/issues/5": show_item(ISSUE, state=shown)})
+    desk.observe(ISSUE, known, ASKED_AT)
+    desk.link(LIB, ISSUE)
+    assert desk.judge() == verdict
+
+
+def test_issue_that_github_shows_as_not_planned_stops_the_pull_request_that_closes_it():
+    closed = show_item(ISSUE, state="closed", state_reason="not_planned")
+    desk = CannedDesk(answers={"lib/issues": [closed]})
+    desk.link(LIB, ISSUE, Relation.CLOSES)
+    assert desk.judge() == stop("cancelled", "dropped-work", ISSUE)
+
+
+@pytest.mark.parametrize(
+    ("library", "verdict"),
+    [
+        ({}, wait("turn", LIB)),
+        ({"stage": MergeStage.MERGED}, MERGE),
+        ({"stage": MergeStage.CONFLICT}, stop("dependency", "dependency-stopped", LIB)),
+        ({"is_for_side_branch": True}, stop("dependency", "dependency-stopped", LIB)),
+    ],
+)
+def test_dependent_follows_only_a_merge_into_a_default_branch(library, verdict):
+    desk = CannedDesk(pin(**library), pin(APP))
+    desk.link(APP, LIB)
+    assert desk.judge(APP) == verdict
+
+
+@pytest.mark.parametrize("is_listed", [True, False], ids=["when listed", "stated later"])
+def test_library_waits_for_a_dependent_whenever_that_became_one(is_listed):
+    desk = CannedDesk(
+        pin(dependents=(APP,) * is_listed), pin(APP), answers={"app/pulls/9": show_pull(APP, mergeable=None)}
+    )
+    if not is_listed:
+        desk.link(APP, LIB)
+    assert desk.judge() == wait("dependent-pending", APP)
+
+
+def test_dependent_that_was_left_out_is_read_from_github():
+    desk = CannedDesk(pin(dependents=(APP,)), answers={"app/pulls/9": show_pull(APP, mergeable=False)})
+    assert desk.judge() == stop("dependency", "dependent-broken", APP)
+
+
+LIBRARY_PIN = LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT)
+
+
+def use_stand_in(desk):
+    result = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedStandIn(LIBRARY_PIN, (LIB,)),))
+    desk.put(PULL_TESTS, APP, PullTests((result,)))
+    desk.state.head_commits = desk.state.head_commits.set(APP, HEAD)
+
+
+@pytest.mark.parametrize(
+    ("library", "verdict"),
+    [((), stop("dependency")), ((pin(),), wait("turn", LIB)), ((pin(stage=MergeStage.MERGED),), WAIT)],
+)
+def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, verdict):
+    desk = CannedDesk(*library, pin(APP), despite_checks=True, answers={"lib/issues/9": show_item(LIB)})
+    use_stand_in(desk)
+    assert desk.judge(APP) == verdict
+
+
+def test_pull_request_needs_the_library_that_stood_in_although_no_dependency_is_stated():
+    desk = CannedDesk(pin(), pin(OTHER), pin(APP))
+    use_stand_in(desk)
+    assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].needs == (LIB,)
+
+
+@pytest.mark.parametrize(
+    ("pinned", "parent", "is_only_pins", "is_covered"),
+    [
+        ({"pins": (LIBRARY_PIN,)}, HEAD, True, True),
+        ({"pins": (LIBRARY_PIN,)}, HEAD, False, False),
+        ({"pins": (LIBRARY_PIN,)}, "another", True, False),
+        ({"pins": (LIBRARY_PIN,)}, None, True, False),
+        ({}, HEAD, True, False),
+    ],
+)
+def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_pins(
+    pinned, parent, is_only_pins, is_covered, monkeypatch
+):
+    async def read_diff(remote, *commits_and_packages):
+        assert commits_and_packages == (HEAD, NEW, {"uv": {"lib"}})
+        return is_only_pins
+
+    monkeypatch.setattr("bot.features.merging.pin_commit.moves_only_pins", read_diff)
+    desk = CannedDesk(pin(**pinned), answers={PULL: show_pull(head=NEW)})
+    if parent:
+        desk.put(PULL_TESTS, LIB, PullTests((CommitResult(NEW, TIP, "kilo", moved_from=parent),)))
+    assert desk.judge() == (AnnouncedCommit(NEW) if is_covered else stop("new-commit"))
+
+
+@pytest.mark.parametrize(("may_update", "is_only_base"), [(True, True), (True, False), (False, True)])
+def test_new_head_is_covered_only_if_it_is_the_announced_merge_of_the_base(may_update, is_only_base, monkeypatch):
+    async def read_trees(remote, *commits_and_base):
+        assert commits_and_base == (HEAD, NEW, "main")
+        return is_only_base
+
+    monkeypatch.setattr("bot.features.merging.fact_reader.merges_only_base", read_trees)
+    verdict = CannedDesk(pin(may_update=may_update), answers={PULL: show_pull(head=NEW)}).judge()
+    assert verdict == (AnnouncedCommit(NEW, merges_base=True) if may_update and is_only_base else stop("new-commit"))
+
+
+@pytest.mark.parametrize(("tips", "is_due"), [(("s",), False), (("moved",), True), (("s", "moved"), True)])
+def test_sibling_that_moves_up_to_the_last_look_makes_a_test_due(tips, is_due):
+    desk = CannedDesk(
+        pin(test_plan=MergeTestPlan("kilo")), answers={"site/branches/main": tuple(map(show_branch, tips))}
+    )
+    desk.put(PULL_TESTS, LIB, PullTests((CommitResult(HEAD, TIP, "kilo", siblings=((SITE.repo, "s"),)),)))
+    verdict = desk.judge()
+    assert verdict.note.cause is MergeCause.TEST_DUE if is_due else verdict == MERGE
+
+
+RED = LandingFindings(BranchHealth.RED, "main", HEAD, "before", ("ci",))
+
+
+@pytest.mark.parametrize(
+    ("findings", "answers", "cause"),
+    [
+        (RED, {f"lib/commits/{HEAD}/status": FAILED_STATUS}, MergeCause.BRANCH_RED),
+        (RED, {}, None),
+        (replace(RED, health=BranchHealth.PENDING), {}, MergeCause.BRANCH_PENDING),
+        (replace(RED, health=BranchHealth.FINE, landed_on="push"), {}, MergeCause.BRANCH_UNTESTED),
+    ],
+    ids=["red", "just mended", "pending", "overtaken"],
+)
+def test_default_branch_of_a_library_holds_only_its_dependents(findings, answers, cause):
+    desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), pin(OTHER), answers={MAIN: show_branch(HEAD), **answers})
+    desk.link(APP, LIB)
+    desk.put(LANDINGS, LIB, Landing(NOW, desk.request.entry + 1, findings, "before"))
+    verdict = desk.judge(APP)
+    assert verdict.note.cause is cause if cause else verdict == MERGE
+    assert desk.judge(OTHER) == MERGE
