@@ -6,7 +6,7 @@ import pytest
 
 from bot.cli.plans.review import show_review
 from bot.errors import UserMistake
-from bot.features.merging.arguments import CheckSummary, JudgeChecks, ListMerge, RequestMerge
+from bot.features.merging.arguments import CheckSummary, JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
@@ -193,30 +193,6 @@ def test_missing_check_is_named_while_another_runs_and_the_merge_follows_when_it
     assert desk.list_merged() == [FIRST]
 
 
-def test_merge_despite_checks_waits_for_a_running_required_check_and_stops_if_it_fails():
-    desk = MergeHarness()
-    desk.act(REQUIRE_TESTS)
-    desk.act(set_status("tests", "pending"))
-    desk.merge(FIRST, despite_checks=True)
-    assert desk.list_stages(FIRST) == ["waiting"]
-
-    desk.act(set_status("tests", "failure"))
-    desk.settle()
-    assert desk.list_stages(FIRST) == ["protected"]
-    assert "requires: `tests`" in read_note(desk)
-
-
-def test_unstable_pull_request_with_only_passed_checks_merges_only_despite_checks(monkeypatch):
-    desk = MergeHarness()
-    desk.act(LINT)
-    monkeypatch.setattr("bot.lab.sandbox.shapes.pull.is_unstable", lambda *_: True)
-    desk.merge(FIRST)
-    assert "GitHub calls it unstable" in read_note(desk)
-
-    desk.merge(FIRST, despite_checks=True)
-    assert desk.list_merged() == [FIRST]
-
-
 def test_checks_are_overridden_only_for_the_named_pull_requests_with_the_command_that_is_shown():
     desk = MergeHarness()
     desk.end_checks(FIRST)
@@ -281,11 +257,3 @@ def test_merge_waits_while_the_required_job_of_ecos_action_has_not_passed():
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["waiting"]
     assert "requires: `ecos / gate`" in read_note(desk)
-
-
-def test_pull_request_without_checks_is_not_merged_right_after_a_push():
-    desk = MergeHarness()
-    desk.do(acts.Push, FIRST)
-    desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
-    desk.wait(10_000)
-    assert desk.list_merged() == []

@@ -1,19 +1,15 @@
 """``/ecos merge`` works only in a person's new comment, and covers only commits that are older than the comment."""
 
-from dataclasses import replace
-
 import pytest
 
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.world import World
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.vocabulary import HOUR, Permission, RepoName
+from bot.vocabulary import HOUR, Permission
 from tests.features.merging.desk import (
     FIRST,
     MERGE_ENABLED_POLICY,
     PULLS,
-    REPOSITORIES,
     SECOND,
     THIRD,
     MergeHarness,
@@ -22,7 +18,6 @@ from tests.features.merging.desk import (
 from tests.features.merging.merging_harness import retarget
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.features.standing_back.harness import Installation, list_writers, run_together
-from tests.lab.sandbox.client import START
 from tests.replica.harness import parse_issue_name
 
 
@@ -146,51 +141,3 @@ def test_owner_token_merges_only_for_users_allowed_to_push_to_the_branch(pushers
     desk.settle()
 
     assert desk.list_merged() == merged
-
-
-def test_writer_merges_with_their_own_token_although_they_cannot_read_who_may_push():
-    store = build_store(pushers=(build_store().logins["tom"],))
-    world = World(store)
-    for name in REPOSITORIES:
-        role = acts.SetRole("anna", RepoName("gerivdb", name), "tom", Permission.WRITE)
-        world.act(role, START)
-    desk = MergeHarness(polls=True, token="ghp_tom", store=world.store)
-    desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
-    desk.settle()
-
-    desk.comment("tom", THIRD, "/ecos merge")
-    desk.settle()
-    desk.settle()
-
-    assert desk.list_stages(THIRD) == ["merged"]
-
-
-def merge_as_app_for(login, store):
-    """Let ``login`` ask an App to merge one pull request, and return the harness. ``tom`` may write."""
-    desk = MergeHarness(store=store)
-    desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "tom", Permission.WRITE))
-    desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
-    desk.settle()
-    desk.comment(login, THIRD, "/ecos merge")
-    desk.settle()
-    return desk
-
-
-@pytest.mark.parametrize(("login", "stage"), [("tom", "pushers-unknown"), ("anna", "merged")])
-def test_app_that_cannot_read_who_may_push_merges_only_for_administrators(login, stage):
-    desk = merge_as_app_for(login, build_store(pushers=(build_store().app.user,)))
-    assert desk.list_stages(THIRD) == [stage]
-    assert ("administration: read" in desk.read_last_comment(THIRD)) == (login == "tom")
-
-
-@pytest.mark.parametrize(("listed", "stage"), [("rita", "protected"), ("tom", "merged")])
-def test_app_that_can_read_who_may_push_merges_only_for_them(listed, stage):
-    seeded = build_store()
-    store = build_store(pushers=(seeded.app.user, seeded.logins[listed]))
-    app = replace(store.app, permissions={**store.app.permissions, "administration": "read"})
-    assert merge_as_app_for("tom", replace(store, app=app)).list_stages(THIRD) == [stage]
-
-
-def test_app_does_not_use_its_right_to_bypass_a_ruleset_that_restricts_updates():
-    desk = merge_as_app_for("tom", build_store(updaters=(build_store().app.user,)))
-    assert desk.list_stages(THIRD) == ["protected"]

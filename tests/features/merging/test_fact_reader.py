@@ -6,6 +6,7 @@ import pytest
 
 from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
 from bot.features.merging.stored_facts import collect_stored_facts
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
@@ -79,6 +80,13 @@ def test_requester_who_has_lost_the_right_to_write_merges_nothing():
     assert CannedDesk(by=Actor(USER_IDS["tom"], "tom")).judge() == stop("no-right")
 
 
+@pytest.mark.parametrize(("user", "verdict"), [(99, stop("pushers-unknown")), (STAND_IN_USER_ID, MERGE)])
+def test_hidden_list_of_who_may_push_is_left_to_github_only_with_the_requesters_own_token(user, verdict):
+    desk = CannedDesk(answers={MAIN: show_branch(protected=True), "/user": show_user("anna")})
+    desk.state.app = replace(desk.state.app, user=user)
+    assert desk.judge() == verdict
+
+
 def test_stored_facts_hold_a_merge():
     desk = CannedDesk()
     desk.put(REPAIRS, LIB, RepairState(requests=(Request("asked:1", NOW, written=NOW),)))
@@ -108,6 +116,20 @@ def test_dependency_must_be_closed_both_in_the_state_and_on_github(known, shown,
     desk.observe(ISSUE, known, ASKED_AT)
     desk.link(LIB, ISSUE)
     assert desk.judge() == verdict
+
+
+def test_dependency_that_was_closed_without_a_merge_stops_the_merge():
+    desk = CannedDesk(answers={"other/issues/9": show_item(OTHER, state="closed")})
+    desk.observe(OTHER, ItemState.CLOSED, ASKED_AT)
+    desk.link(LIB, OTHER)
+    assert desk.judge() == stop("dependency")
+
+
+def test_issue_that_a_merge_of_the_request_has_finished_holds_nothing_while_github_still_shows_it_open():
+    desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), answers={"lib/issues/5": show_item(ISSUE)})
+    desk.link(LIB, ISSUE, Relation.CLOSES)
+    desk.link(APP, ISSUE)
+    assert desk.judge(APP) == MERGE
 
 
 def test_issue_that_github_shows_as_not_planned_stops_the_pull_request_that_closes_it():
@@ -237,3 +259,61 @@ def test_default_branch_of_a_library_holds_only_its_dependents(findings, answers
     verdict = desk.judge(APP)
     assert verdict.note.cause is cause if cause else verdict == MERGE
     assert desk.judge(OTHER) == MERGE
+
+
+def show_statuses(**states):
+    row = {"id": 1, "updated_at": format_time(LONG_AGO)}
+    return {"statuses": [row | {"context": name, "state": state} for name, state in states.items()]}
+
+
+def show_earlier(number=8, **fields):
+    return show_pull(**{"number": number, "head": NEW, **fields})
+
+
+OWN = f"lib/commits/{HEAD}/status"
+HAD_CI = {f"lib/commits/{NEW}/status": show_statuses(ci="success"), OWN: show_statuses(lint="success")}
+LACKS_CI = wait("checks-missing", names=["ci"])
+RULE = {"type": "required_status_checks", "parameters": {"required_status_checks": [{"context": "ci"}]}}
+REQUIRES_CI = {MAIN: show_branch(protected=True), f"{MAIN}/protection": {}, "lib/rules/branches/main": [RULE]}
+SKIPPED = {"check_runs": [{"id": 1, "name": "ci", "conclusion": "skipped", "started_at": format_time(LONG_AGO)}]}
+SKIPS_CI = {f"lib/commits/{HEAD}/check-runs": SKIPPED, OWN: show_statuses(lint="success")}
+
+
+def end_draft(*times, event="ready_for_review"):
+    return {"lib/issues/9/events": [{"id": 1, "event": event, "created_at": format_time(at)} for at in times]}
+
+
+EXPECTATIONS = {
+    "another pull request had it": ({**HAD_CI, "lib/pulls": [show_earlier()]}, LACKS_CI),
+    "only a draft had it": ({**HAD_CI, "lib/pulls": [show_earlier(draft=True)]}, LACKS_CI),
+    "a draft lacks it": ({**HAD_CI, "lib/pulls": [show_earlier(7, draft=True, head=TIP), show_earlier()]}, LACKS_CI),
+    "this one lacks it": ({**HAD_CI, "lib/pulls": [show_pull(), show_earlier()]}, LACKS_CI),
+    "only merged ones had it": (
+        {**HAD_CI, "lib/pulls": ([show_earlier(head=TIP)], [show_earlier(merged_at=format_time(NOW))])},
+        LACKS_CI,
+    ),
+    "only closed ones had it": ({**HAD_CI, "lib/pulls": ([show_earlier(head=TIP)], [show_earlier()])}, MERGE),
+    "not all had it": ({**HAD_CI, "lib/pulls": [show_earlier(), show_earlier(7, head=TIP)]}, MERGE),
+    "of another base": ({**HAD_CI, "lib/pulls": [show_earlier(base="side")]}, MERGE),
+    "ran after the close": ({**HAD_CI, "lib/pulls": [show_earlier(closed_at=format_time(LONG_AGO - 1_000))]}, MERGE),
+    "required": (
+        {**REQUIRES_CI, PULL: show_pull(mergeable_state="blocked")},
+        wait("required-checks-open", names=["ci"]),
+    ),
+    "required, and seen by GitHub": (REQUIRES_CI, MERGE),
+    "required, and skipped": ({**REQUIRES_CI, **SKIPS_CI}, MERGE),
+    "required, and skipped on the draft": (
+        {**REQUIRES_CI, **SKIPS_CI, **end_draft(LONG_AGO)},
+        wait("checks-skipped", names=["ci"]),
+    ),
+    "skipped on a draft that has just ended": (
+        {**SKIPS_CI, **end_draft(0, NOW - 60_000)},
+        wait("checks-running", names=["ci"]),
+    ),
+    "skipped, and labelled since": ({**SKIPS_CI, **end_draft(NOW, event="labeled")}, MERGE),
+}
+
+
+@pytest.mark.parametrize(("answers", "verdict"), **list_rows(EXPECTATIONS))
+def test_merge_waits_for_a_check_that_is_usual_required_or_may_still_start(answers, verdict):
+    assert CannedDesk(answers=answers).judge() == verdict

@@ -4,20 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import UserMistake
 from bot.features.merging.arguments import RequestMerge
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.write import list_pending_merges
-from bot.features.standing_back.facts import RivalSeen
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
-from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.vocabulary import Instant
-from tests.features.merging.desk import FIRST, THIRD, MergeHarness
-from tests.features.merging.merging_harness import push_to_main, retarget, start_waiting, wait_for_merge_call
+from tests.features.merging.desk import FIRST, MergeHarness
+from tests.features.merging.merging_harness import push_to_main, retarget, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
 
 REPO, NUMBER = parse_issue_name(FIRST).repo, parse_issue_name(FIRST).number
@@ -52,13 +48,6 @@ def add_conflict(desk):
     push_to_main(desk, FIRST, "a.py")
 
 
-def convert_to_draft(desk, name=FIRST):
-    store = desk.world.store
-    pull = store.issues[desk.get_item_id(name)]
-    draft = replace(pull, branch=replace(pull.branch, draft=True))
-    desk.world.store = replace(store, issues=store.issues.set(pull.at, draft))
-
-
 def test_only_successful_and_neutral_results_have_passed():
     bad_ends = ["failure", "error", "cancelled", "timed_out", "action_required", "stale"]
     ends = ["success", "neutral", *bad_ends, "startup_failure", "pending", "a new word", None]
@@ -76,25 +65,6 @@ def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(repor
     desk.comment_and_settle("anna", FIRST, "/ecos merge")
     desk.settle()
     assert desk.list_stages(FIRST) == ["checks-failed"]
-
-
-def test_merge_waits_for_a_running_check_although_another_passed():
-    desk = MergeHarness()
-    desk.end_checks(FIRST)
-    desk.start_checks(FIRST)
-    desk.merge(FIRST)
-    assert desk.list_stages(FIRST) == ["waiting"]
-
-    desk.end_status(FIRST)
-    desk.settle()
-    assert desk.list_merged() == [FIRST]
-
-
-def test_merge_despite_checks_does_not_wait_for_a_stuck_check():
-    desk = MergeHarness()
-    desk.start_checks(FIRST)
-    desk.merge(FIRST, despite_checks=True)
-    assert desk.list_stages(FIRST) == ["merged"]
 
 
 def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():
@@ -133,27 +103,6 @@ def test_merge_comment_that_expired_while_ecos_slept_merges_nothing():
     assert desk.read_last_comment(FIRST) != "/ecos merge", "ecos has answered the comment"
 
 
-def test_terminal_merge_is_refused_while_the_installation_stands_back():
-    desk = MergeHarness()
-    shown = desk.list_shown(FIRST)
-    desk.propose(Received(RivalSeen(desk.get_item_id(FIRST), Instant(0))), "rival")
-    desk.settle()
-
-    with pytest.raises(UserMistake, match=r"stands back.*ecos takeover"):
-        desk.ask(RequestMerge(FIRST, shown))
-
-    desk.settle()
-    assert not MERGE_REQUESTS.of(desk.state)
-    assert desk.list_merged() == []
-
-
-def test_merge_takes_no_pull_request_of_the_plan_that_the_person_was_not_shown():
-    desk = MergeHarness()
-    desk.ask(RequestMerge(desk.plan, desk.list_shown(FIRST)))
-    desk.settle()
-    assert desk.list_merged() == [FIRST]
-
-
 @pytest.mark.parametrize(
     ("change", "path_part", "stage"),
     [
@@ -172,15 +121,6 @@ def test_change_between_the_calls_of_a_merge_stops_it(change, path_part, stage, 
     assert desk.list_stages(FIRST) == [stage]
 
 
-@pytest.mark.parametrize("was_draft", [True, False])
-def test_pull_request_made_a_draft_while_its_merge_waits_is_not_merged(was_draft):
-    desk = start_waiting(draft=was_draft)
-    convert_to_draft(desk)
-    desk.end_status()
-    desk.settle()
-    assert desk.list_stages() == ["draft", "dependency", "dependency"]
-
-
 def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(405), "PUT", "/merge"),)))
     desk.merge()
@@ -195,13 +135,6 @@ def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
     assert [pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls] == pushed
     calls = [entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.method == "PUT"]
     assert len(calls) == 1
-
-
-def test_dependent_that_becomes_a_draft_during_the_write_holds_its_library(monkeypatch):
-    desk = MergeHarness()
-    change_during_write(desk, lambda _: convert_to_draft(desk, THIRD), "/pulls/", monkeypatch)
-    desk.merge()
-    assert desk.list_merged() == []
 
 
 def test_retry_of_a_merge_does_not_outlive_the_request_that_overrode_its_checks():

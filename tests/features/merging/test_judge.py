@@ -337,6 +337,11 @@ def test_merge_of_a_chain_ends_as_its_middle_allows_and_an_unrelated_pull_merges
     assert list(judge_merge(merge).items()) == list(zip((LIB, APP, SITE, OTHER), (*holds, None), strict=True))
 
 
+def test_library_names_the_dependent_that_waits_for_its_checks():
+    pulls = make_library(dependents=(APP, SITE)), make_dependent(), make_dependent(SITE, checks=RUNNING)
+    assert judge_merge(make_merge(*pulls))[LIB] == wait("dependent-pending", SITE)
+
+
 def test_broken_dependent_that_was_left_out_also_holds_the_other_library_of_a_pull_request():
     pulls = make_library(), make_library(OTHER, (APP, SITE)), make_dependent(needs=(LIB, OTHER))
     merge = make_merge(*pulls, left_out=[make_pull(SITE, shown=CONFLICT)])

@@ -60,13 +60,6 @@ def test_dependent_waits_while_a_check_of_the_new_main_is_expected_or_runs():
     assert read_steps(desk, FIRST).endswith("branch passed")
 
 
-@pytest.mark.long
-def test_check_that_never_starts_on_the_new_main_is_given_up():
-    desk = start_with_green_main()
-    desk.settle()
-    assert desk.list_merged() == list(PULLS)
-
-
 @pytest.mark.slow
 def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     desk = start_with_green_main()
@@ -115,33 +108,6 @@ def test_request_goes_on_despite_checks_or_right_after_main_was_mended(is_mended
         set_main_status(desk, "success")
     desk.merge(despite_checks=not is_mended)
     assert desk.list_merged() == list(PULLS)
-
-
-def test_main_that_was_red_before_a_commit_without_checks_stops_nothing():
-    desk = MergeHarness()
-    set_main_status(desk, "failure")
-    push_to_main(desk, FIRST)
-    set_main_status(desk, "success", "docs")
-    merge_library(desk)
-    set_main_status(desk, "failure")
-    desk.settle()
-    assert desk.list_merged() == list(PULLS)
-    assert read_merge_needs(desk) == {}
-
-
-@pytest.mark.long
-def test_run_that_a_later_push_has_cancelled_is_replaced_by_the_run_of_that_push():
-    desk = MergeHarness()
-    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "success"))
-    merge_library(desk)
-    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "cancelled"))
-    push_to_main(desk, FIRST)
-    desk.settle()
-    assert desk.list_stages() == ["merged", "waiting", "waiting"]
-    assert read_merge_needs(desk) == {}
-    desk.act(acts.EndWorkflow("anna", LIBRARY, "build", "failure"))
-    desk.settle()
-    assert desk.list_stages() == ["merged", "dependency", "dependency"]
 
 
 def test_unexpected_failure_after_the_only_merge_needs_the_person():

@@ -3,14 +3,11 @@
 import pytest
 
 from bot.errors import Outage
-from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.merging.later_words import MAX_WAIT_FOR_COMMAND, is_overruled
+from bot.features.merging.arguments import ListMerge
 from bot.features.merging.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
-from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from bot.vocabulary import Permission
 from tests.features.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.merging.joint_runs_harness import request_merge
@@ -102,20 +99,6 @@ def test_list_warns_of_a_command_until_ecos_hears_of_it(is_on_issue):
     assert not desk.ask(ListMerge(FIRST)).warnings
 
 
-@pytest.mark.parametrize(
-    ("key", "by_agent", "stops"),
-    [("asked:1", False, True), ("asked:1", True, False), ("dependency-changed:1", False, False)],
-)
-def test_only_the_request_of_a_person_overrules_a_merge(key, by_agent, stops):
-    desk = wait_for_check()
-    pull = desk.get_item_id(FIRST)
-    state = desk.state.create_branch()
-    later = Request(key, desk.now, written=desk.now, by_agent=by_agent)
-    REPAIRS.put(state, pull, RepairState(requests=(later,)), state.applied_index)
-    request = MERGE_REQUESTS.of(state)[pull]
-    assert is_overruled(pull, request, state) is stops
-
-
 def test_review_after_the_request_stops_the_merge_while_a_check_still_runs():
     desk = wait_for_check()
     desk.do(acts.Review, FIRST, "No.", verdict="changes_requested", by=REVIEWER)
@@ -138,22 +121,6 @@ def test_request_to_merge_overrules_an_earlier_review():
     desk.settle()
     desk.merge(FIRST)
     assert desk.list_merged() == [FIRST]
-
-
-@pytest.mark.parametrize(
-    ("by", "verdicts", "stage"),
-    [
-        (REVIEWER, ["changes_requested", "commented"], "changes-requested"),
-        (REVIEWER, ["changes_requested", "approved"], "merged"),
-        (OUTSIDER, ["changes_requested"], "merged"),
-    ],
-)
-def test_last_verdict_of_a_person_with_rights_counts_before_ecos_hears_of_it(by, verdicts, stage):
-    desk = wait_for_check()
-    for verdict in verdicts:
-        desk.do(acts.Review, FIRST, "Words.", verdict=verdict, by=by)
-    pass_check_before_ecos_hears(desk)
-    assert desk.list_stages(FIRST) == [stage]
 
 
 @pytest.mark.parametrize("place", ["plan", "issue", "pull", "line", "review"])
@@ -193,25 +160,6 @@ def test_cancellation_between_two_polls_comes_before_the_merge(at_line, monkeypa
     desk.end_status(FIRST)
     desk.settle()
     assert desk.list_stages(FIRST) == ["cancelled"]
-
-
-def test_other_unread_comments_hold_no_merge():
-    desk = wait_for_check()
-    desk.comment(OUTSIDER, FIRST, "/ecos merge --cancel")
-    desk.comment("anna", FIRST, "Thanks.")
-    desk.comment("anna", FIRST, f"/ecos merge --cancel\n\n{render_agent_mark('ab')}")
-    desk.comment("anna", desk.create_issue("anna", "DevTools", "Something else"), "/ecos status")
-    pass_check_before_ecos_hears(desk)
-    assert desk.list_merged() == [FIRST]
-
-
-def test_command_that_never_arrives_holds_a_merge_only_for_a_while():
-    desk = wait_for_check()
-    desk.do(acts.Review, FIRST, "/ecos status")
-    pass_check_before_ecos_hears(desk)
-    assert desk.list_merged() == []
-    desk.wait(MAX_WAIT_FOR_COMMAND)
-    assert desk.list_merged() == [FIRST]
 
 
 def test_refused_repair_says_how_to_stop_the_merge():
@@ -254,18 +202,6 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
     assert is_warned()
     desk.comment("anna", FIRST, f"Done.\n\n{render_agent_mark('ab')}")
     assert not is_warned()
-
-
-def test_merge_waits_for_a_command_that_was_written_in_the_second_of_the_request():
-    desk = make_desk()
-    desk.start_checks(FIRST)
-    desk.wait(5_100 - desk.now % 1_000)
-    (row,) = desk.ask(ListMerge(FIRST)).pulls
-    desk.comment("anna", FIRST, "/ecos merge --cancel")
-    desk.world.due_webhooks(desk.now)
-    desk.ask(RequestMerge(FIRST, (ShownPull(row.item, row.head, row.base),)))
-    pass_check_before_ecos_hears(desk)
-    assert desk.list_merged() == []
 
 
 def test_list_is_not_made_while_github_does_not_show_the_reviews():

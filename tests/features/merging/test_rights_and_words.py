@@ -1,6 +1,7 @@
 """Who may have ecos merge, for which commits a comment speaks, and which later words hold a merge."""
 
 import asyncio
+from dataclasses import replace
 
 import pytest
 
@@ -17,7 +18,9 @@ from tests.features.merging.canned_harness import (
     USER_IDS,
     CannedDesk,
     format_time,
+    pin,
     show_branch,
+    show_item,
     show_pull,
     show_user,
 )
@@ -59,8 +62,8 @@ def test_merge_takes_write_rights_in_each_repository(person, pulls, may):
     assert asyncio.run(may_merge(person, pulls, desk.state, desk.send)) is may
 
 
-def restrict_to(login):
-    return {"lib/branches/main/protection": {"restrictions": {"users": [show_user(login)]}}}
+def restrict_to(*logins):
+    return {"lib/branches/main/protection": {"restrictions": {"users": [*map(show_user, logins)]}}}
 
 
 HIDDEN_RULE = {"lib/branches/main": show_branch(protected=True)}
@@ -73,6 +76,8 @@ PUSHES = {
     "operator": (restrict_to("tom"), DASHBOARD_OPERATOR, False, None),
     "ruleset": ({"lib/rules/branches/main": [{"type": "deletion"}, {"type": "update"}]}, ADA, False, "protected"),
     "other ruleset": ({"lib/rules/branches/main": [{"type": "deletion"}]}, ANNA, False, None),
+    "only a ruleset": ({"lib/branches/main": {"protected": True, "protection": {"enabled": False}}}, ANNA, False, None),
+    "second on the list": (restrict_to("tom", "anna"), ANNA, False, None),
     "branch hidden": ({"lib/branches/main": 404}, ANNA, False, "forbidden"),
     "list hidden from the App": (HIDDEN_RULE | {"/user": show_user("anna")}, ANNA, False, "pushers-unknown"),
     "list hidden from the own token": (HIDDEN_RULE | {"/user": show_user("anna")}, ANNA, True, None),
@@ -106,6 +111,33 @@ def test_plan_lists_no_outsider_and_only_a_writers_own_branch_is_tested_or_updat
         is_trusted,
         is_trusted,
     )
+
+
+@pytest.mark.parametrize(
+    ("shown", "pinned"),
+    [
+        (show_pull(), pin()),
+        (show_pull(draft=True), pin(ready_at=0)),
+        (show_pull(base="side"), pin(base="side", is_for_side_branch=True)),
+        (show_pull(mergeable_state="behind"), pin(may_update=True)),
+    ],
+    ids=["plain", "draft", "side branch", "behind"],
+)
+def test_list_pins_what_github_shows(shown, pinned):
+    desk = CannedDesk(answers={"lib/pulls/9": shown})
+    (listed,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).pin_pulls(desk.state)
+    assert replace(listed, test_plan=pinned.test_plan) == pinned
+
+
+@pytest.mark.parametrize(
+    ("library", "listed"), [({}, [LIB, APP]), ({"base": "side"}, [LIB]), ({"user": show_user("tom")}, [])]
+)
+def test_list_leaves_out_what_needs_a_pull_request_that_will_not_reach_its_default_branch(library, listed):
+    desk = CannedDesk(answers={"lib/pulls/9": show_pull(**library), "lib/issues/9": show_item(LIB)})
+    for pull in (LIB, APP):
+        desk.link(pull, ISSUE, Relation.CLOSES)
+    desk.link(APP, LIB)
+    assert [*asyncio.run(fetch_merge_listing(ISSUE, desk.audience, desk.send)).pulls] == listed
 
 
 @pytest.mark.parametrize(("written_at", "is_listed"), [(LONG_AGO, False), (LONG_AGO + 1, True)])
@@ -161,6 +193,7 @@ WORDS = {
     "command elsewhere": ({COMMENTS: comment(number=77)}, None),
     "command of a reader": ({COMMENTS: comment(login="rita")}, None),
     "command of an agent": ({COMMENTS: comment(f"{render_agent_mark('0a')}\n/ecos repair no")}, None),
+    "command on another pull request": ({"app/issues/comments": comment(), "lib/issues/comments": []}, None),
     "plain comment": ({COMMENTS: comment("Nice.")}, None),
     "command that may still come": ({COMMENTS: comment(at=NOW - 1_199_000)}, UNREAD),
     "command that never came": ({COMMENTS: comment(at=NOW - 1_200_000)}, None),

@@ -11,7 +11,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.vocabulary import HOUR, ItemState, RepoName
+from bot.vocabulary import HOUR, RepoName
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, MergeHarness
 from tests.features.merging.merging_harness import retarget, start_waiting, wait_for_merge_call
 from tests.features.polling.harness import POLL_ROUND_MS, PollingHarness
@@ -32,16 +32,6 @@ def test_dependency_closed_as_not_planned_since_the_last_poll_blocks_the_merge()
     desk.do(acts.CloseIssue, desk.issues[0], reason="not_planned")
     desk.merge(SECOND)
     assert desk.list_stages(SECOND) == ["dependency"]
-
-
-def test_dependency_reopened_since_the_last_poll_blocks_the_merge():
-    desk = MergeHarness(polls=True)
-    desk.do(acts.CloseIssue, desk.issues[0])
-    desk.settle()
-    desk.do(acts.ReopenIssue, desk.issues[0])
-    assert desk.state.items[desk.get_item_id(desk.issues[0])].state is ItemState.CLOSED, "ecos has not polled yet"
-    desk.merge(SECOND)
-    assert desk.list_merged() == []
 
 
 def test_dependency_manually_merged_into_another_branch_still_blocks_the_merge():
@@ -92,14 +82,6 @@ def test_retry_of_a_merge_honours_a_cancellation_that_came_between_its_tries():
     desk.ask(RequestMerge(FIRST, cancel=True))
     desk.settle()
     assert desk.list_merged() == []
-
-
-def test_dependency_in_a_description_that_ecos_has_not_read_holds_the_merge():
-    desk = MergeHarness()
-    desk.edit_body("anna", FIRST, "Depends-On: gerivdb/WAZAA#31")
-    assert desk.world.due_webhooks(desk.now), "the webhook of the edit is lost"
-    desk.merge(FIRST)
-    assert desk.list_stages(FIRST) == ["waiting"]
 
 
 def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():

@@ -6,7 +6,7 @@ from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from tests.features.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
-from tests.features.merging.merging_harness import list_notes, push_to_main, start_waiting, wait_for_merge_call
+from tests.features.merging.merging_harness import list_notes, push_to_main, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
 
 
@@ -45,40 +45,6 @@ def test_library_waits_for_the_checks_of_a_draft_that_depends_on_it():
     assert desk.list_merged() == list(PULLS)
 
 
-def test_library_is_held_when_another_library_of_its_dependent_fails():
-    desk = MergeHarness()
-    other = add_pull_to_plan(desk)
-    make_last_pull_need(desk, other)
-    desk.end_status(THIRD)
-    desk.start_checks(other)
-    desk.merge()
-    desk.end_status(other, state="failure")
-    desk.settle()
-    assert sorted(desk.list_stages()) == ["checks-failed", *["dependency"] * 3]
-
-
-def test_stopped_dependent_holds_library_although_its_dependency_is_gone():
-    desk = start_waiting()
-    desk.edit_body("anna", SECOND, "Closes nothing.")
-    desk.settle()
-    desk.do(acts.Push, SECOND)
-    desk.end_status()
-    desk.settle()
-    assert desk.list_stages()[0] == "dependency"
-
-
-@pytest.mark.long
-def test_dependency_that_is_stated_after_the_request_holds_the_library_too():
-    desk = MergeHarness()
-    other = add_pull_to_plan(desk)
-    desk.start_checks(other, *PULLS)
-    desk.merge()
-    make_last_pull_need(desk, other)
-    desk.end_status(other)
-    desk.settle()
-    assert desk.list_merged() == []
-
-
 @pytest.mark.parametrize("flaw", ["", "has a conflict", "fails"])
 def test_dependent_that_is_left_out_holds_the_library_only_if_it_is_broken(flaw):
     desk = MergeHarness()
@@ -101,16 +67,6 @@ def test_repeated_merge_call_notices_a_change_of_a_dependent(change):
         desk.do(acts.Push, THIRD)
     else:
         desk.do(acts.Review, THIRD, "No", verdict="changes_requested", by="tom")
-    desk.settle()
-    assert desk.list_merged() == []
-
-
-def test_library_waits_until_github_has_looked_for_conflicts_in_a_dependent(monkeypatch):
-    monkeypatch.setattr("bot.lab.sandbox.model.merging.TRIAL_MERGE", 30_000)
-    desk = MergeHarness()
-    shown = desk.list_shown()
-    push_to_main(desk, THIRD, "a.py")
-    desk.ask(RequestMerge(desk.plan, shown))
     desk.settle()
     assert desk.list_merged() == []
 

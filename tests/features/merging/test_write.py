@@ -28,7 +28,7 @@ def write(desk, action=(), pause=lambda call, earlier: 0):
         desk.now += pause(call, desk.calls)
         return TimedOutcome(await desk.send(call), desk.now)
 
-    desk.answers |= {f"{PULL}/merge": {"sha": "m"}, f"{PULL}/update-branch": {}, "/graphql": {"data": {}}}
+    desk.answers = {f"{PULL}/merge": {"sha": "m"}, f"{PULL}/update-branch": {}, "/graphql": {"data": {}}} | desk.answers
     merge = MergePull(LIB, SITE, **{"at": ASKED_AT, "judged_at": NOW, **dict(action)})
     task = WriteTask("id", merge, RepoName("acme", "lib"), 1, 99, 1, send=send)
     outcome = asyncio.run(WRITE.perform(WRITE.render(task, merge, desk.audience))).details.get(MergeOutcome)
@@ -42,6 +42,9 @@ WRITES = {
     "cancelled": ({"stage": MergeStage.CANCELLED}, {}, {}, [], "cancelled"),
     "merged by an earlier try": ({"stage": MergeStage.CANCELLED}, {PULL: MERGED}, {}, [], "merged"),
     "new commit": ({}, {PULL: show_pull(head=NEW)}, {}, [], "new-commit"),
+    "refused": ({}, {f"{PULL}/merge": (405, 404)}, {}, MERGE_CALL, "refused"),
+    "forbidden": ({}, {f"{PULL}/merge": 404}, {}, MERGE_CALL, "forbidden"),
+    "merged by somebody else": ({}, {f"{PULL}/merge": (405, 204)}, {}, MERGE_CALL, None),
     "gone": ({}, {PULL: 404}, {}, [], "closed"),
     "waits again": ({}, {PULL: show_pull(mergeable=None)}, {}, [], None),
     "base has moved": ({}, {"lib/branches/main": show_branch(NEW)}, {}, [], None),
@@ -64,6 +67,22 @@ WRITES = {
 @pytest.mark.parametrize(("pinned", "answers", "action", "sent", "stage"), **list_rows(WRITES))
 def test_write_is_sent_only_if_a_new_verdict_agrees(pinned, answers, action, sent, stage):
     assert write(CannedDesk(pin(judged_base=TIP, **pinned), answers=answers), action) == (sent, stage)
+
+
+@pytest.mark.parametrize(
+    ("settings", "rule", "method"),
+    [
+        ({"allow_merge_commit": False}, {}, "squash"),
+        ({}, {"type": "required_linear_history"}, "squash"),
+        ({}, {"parameters": {"allowed_merge_methods": ["rebase"]}}, "rebase"),
+    ],
+)
+def test_merge_takes_the_first_method_that_is_allowed_and_a_squash_has_no_words_of_the_description(
+    settings, rule, method
+):
+    desk = CannedDesk(pin(judged_base=TIP), answers={"lib": settings, "lib/rules/branches/main": [rule]})
+    words = {"commit_title": "Work (#9)", "commit_message": ""} if method == "squash" else {}
+    assert write(desk)[0] == [("merge", {"sha": HEAD, "merge_method": method, **words})]
 
 
 def test_draft_is_marked_ready_and_not_merged():
