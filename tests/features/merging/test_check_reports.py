@@ -5,9 +5,13 @@ import asyncio
 import pytest
 
 from bot.features.merging.check_reports import fetch_branch_commit_report
+from bot.features.merging.ci_results import fetch_ci_results
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.github.port import GitHubAnswer
+from bot.state.check_judge import judge_checks
 from bot.vocabulary import RepoName
+from tests.features.merging.canned_harness import CannedDesk
+from tests.features.merging.judge_harness import list_rows
 
 RUN = {
     "id": 7,
@@ -67,3 +71,45 @@ def test_protection_rule_requires_its_checks_unless_it_is_off(level, required):
     rule = {"required_status_checks": {"enforcement_level": level, "contexts": ["tests"]}}
     remote = make_remote({"protected": True, "protection": rule})
     assert asyncio.run(remote.fetch_required_checks("main")) == required
+
+
+def run(conclusion, number=1, **fields):
+    return RUN | {"id": number, "run_number": number, "conclusion": conclusion, **fields}
+
+
+def check(name, conclusion, number=1):
+    return {"id": number, "name": name, "conclusion": conclusion}
+
+
+RESULTS = {
+    "failed run": ([run("failure")], [], "failed"),
+    "running": ([run(None)], [], "running"),
+    "run again": ([run("success", 2), run("failure")], [], "passed"),
+    "failed later": ([run("failure", 2), run("success")], [], "failed"),
+    "skipped later": ([run("skipped", 2), run("failure")], [], "failed"),
+    "another workflow passed": ([run("success", 2, workflow_id=2), run("failure")], [], "failed"),
+    "passed for another event": ([run("success", 2, event="push"), run("failure")], [], "failed"),
+    "check failed later": ([], [check("a", "failure", 2), check("a", "success")], "failed"),
+    "check passed later": ([], [check("a", "success", 2), check("a", "failure")], "passed"),
+    "another check passed": ([], [check("b", "success", 2), check("a", "failure")], "failed"),
+    "ecos's gate": ([run("failure", name="ecos")], [check("ecos / dependencies", "failure")], "passed"),
+    "ecos refused a configuration": ([], [check("ecos / configuration", "failure")], "failed"),
+}
+
+
+def fetch_results(answers):
+    return asyncio.run(fetch_ci_results("a", CannedDesk(answers=answers).remote))
+
+
+@pytest.mark.parametrize(("runs", "checks", "outcome"), **list_rows(RESULTS))
+def test_newest_result_of_each_check_counts_and_ecos_own_gate_does_not(runs, checks, outcome):
+    results = fetch_results(
+        {"lib/actions/runs": {"workflow_runs": runs}, "lib/commits/a/check-runs": {"check_runs": checks}}
+    )
+    assert judge_checks(results.checks).outcome == outcome
+    assert results.is_whole
+
+
+@pytest.mark.parametrize("hidden", ["check-runs", "status"])
+def test_results_are_not_whole_if_one_kind_is_hidden(hidden):
+    assert not fetch_results({f"lib/commits/a/{hidden}": 404}).is_whole

@@ -118,6 +118,37 @@ def test_dependency_must_be_closed_both_in_the_state_and_on_github(known, shown,
     assert desk.judge() == verdict
 
 
+NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
+OTHER_ISSUES = [show_item(ISSUE, number=number, state="closed") for number in range(100, 200)]
+
+
+@pytest.mark.parametrize(
+    ("closed_lately", "shown", "is_dropped"),
+    [
+        ([show_item(ISSUE, state="closed", state_reason="completed")], NOT_PLANNED, False),
+        ([], NOT_PLANNED, False),
+        (404, NOT_PLANNED, True),
+        (OTHER_ISSUES, NOT_PLANNED, True),
+        (OTHER_ISSUES, {**NOT_PLANNED, "state": "open"}, False),
+    ],
+    ids=["completed", "not closed lately", "list hidden", "list too long", "reopened"],
+)
+def test_issue_is_read_singly_only_if_the_list_of_closed_ones_may_lack_it(closed_lately, shown, is_dropped):
+    desk = CannedDesk(answers={"lib/issues": closed_lately, "lib/issues/5": show_item(ISSUE, **shown)})
+    desk.link(LIB, ISSUE, Relation.CLOSES)
+    assert desk.judge() == (stop("cancelled", "dropped-work", ISSUE) if is_dropped else MERGE)
+
+
+@pytest.mark.parametrize(("other", "verdict"), [(ItemState.OPEN, stop("dependency")), (ItemState.CLOSED, MERGE)])
+def test_issue_is_not_finished_while_another_of_its_pull_requests_is_open(other, verdict):
+    desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), answers={"lib/issues/5": show_item(ISSUE)})
+    desk.observe(OTHER, other, ASKED_AT)
+    for pull in (LIB, OTHER):
+        desk.link(pull, ISSUE, Relation.CLOSES)
+    desk.link(APP, ISSUE)
+    assert desk.judge(APP) == verdict
+
+
 def test_dependency_that_was_closed_without_a_merge_stops_the_merge():
     desk = CannedDesk(answers={"other/issues/9": show_item(OTHER, state="closed")})
     desk.observe(OTHER, ItemState.CLOSED, ASKED_AT)
