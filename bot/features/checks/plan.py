@@ -8,13 +8,12 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.errors import Outage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
-from bot.features.merging.commands import make_thread_audience
+from bot.features.merging.commands import make_sender, make_thread_audience
 from bot.features.merging.forecast import fetch_forecast, forecast_from_state
 from bot.features.merging.forecast_data import MergeForecast
 from bot.features.merging.forecast_texts import ExplainedOrder, explain_order
 from bot.features.merging.listing import fetch_merge_listing, may_merge
 from bot.frozen import dataclass
-from bot.github.port import Call, Outcome
 from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
@@ -22,7 +21,6 @@ from bot.orchestrator.inputs.decision_needs import (
     GatheredDetails,
     GatherRequest,
     GatherSources,
-    ask_github,
 )
 from bot.orchestrator.inputs.name_lookup import look_up_mention
 from bot.orchestrator.inputs.situation import Situation
@@ -96,15 +94,11 @@ async def _gather_forecast(asked: GatherRequest, asking: GatherSources) -> Gathe
     if not (command and state.policy.merge and isinstance(written, CommentWritten) and written.item.id in state.items):
         return (), ()
 
-    async def send(call: Call) -> Outcome:
-        (outcome,) = await ask_github(asking, (call,), asked.own)
-        return outcome
-
     item = written.item.id
     audience = make_thread_audience(item, asked)
     if command.target and (named := look_up_mention(command.target, audience.where, state)):
         item = named[1]
-    reads = ReadRound(send, run_in_turn)
+    reads = ReadRound(make_sender(asked, asking), run_in_turn)
     with suppress(Outage):
         is_known = item in state.items and audience.can_see_item(item)
         if is_known and await may_merge(written.comment.author, [written.item.id], state, reads):

@@ -177,6 +177,14 @@ def make_thread_audience(item: IssueId, asked: GatherRequest) -> Audience:
     return Audience(asked.state, lambda _: None, "", repository, asked.now)
 
 
+def make_sender(asked: GatherRequest, asking: GatherSources) -> Send:
+    async def send(call: Call) -> Outcome:
+        (outcome,) = await ask_github(asking, (call,), asked.own)
+        return outcome
+
+    return send
+
+
 async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources) -> tuple[MergeListed, ...]:
     """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
     written = asked.inbound
@@ -184,10 +192,7 @@ async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources
     if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(written, asked, asking):
         return ()
 
-    async def send(call: Call) -> Outcome:
-        (outcome,) = await ask_github(asking, (call,), asked.own)
-        return outcome
-
+    send = make_sender(asked, asking)
     item = written.item.id
     comment = written.comment
     if item not in state.items:

@@ -138,7 +138,8 @@ def test_merge_of_the_base_that_was_not_announced_ends_the_request():
 
 
 OLD = {"both": b"1\n2\n3\n", "ours": b"old", "theirs": b"old", "gone": b"old", "same": b"old"}
-OURS = {"both": b"one\n2\n3\n", "ours": b"new", "twice": b"new"}
+OLD["more"] = OLD["both"]
+OURS = {"more": b"one\n2\n3\n", "both": b"one\n2\n3\n", "ours": b"new", "twice": b"new"}
 THEIRS = {"both": b"1\n2\nthree\n", "theirs": b"new", "gone": None, "twice": b"new"}
 MERGED = THEIRS | {"both": b"one\n2\nthree\n"}
 FORGERIES = {
@@ -150,6 +151,11 @@ FORGERIES = {
     "removed shared file": {"merged": MERGED | {"both": None}},
     "mode of a shared file": {"merged": MERGED | {"both": Entry(MERGED["both"], Mode.EXECUTABLE)}},
     "resolved conflict": {"theirs": {"both": b"un\n2\n3\n"}, "merged": {"both": b"one\nun\n2\n3\n"}},
+    "touching changes": {"theirs": {"both": b"1\ntwo\n3\n"}, "merged": {"both": b"one\ntwo\n3\n"}},
+    "line in the second shared file": {
+        "theirs": THEIRS | {"more": THEIRS["both"]},
+        "merged": MERGED | {"more": b"one\nsteal()\nthree\n"},
+    },
     "commit that the base lacks": {"is_on_base": False},
     "commit in between": {"is_on_head": False},
 }
@@ -187,3 +193,13 @@ async def test_clean_merge_is_accepted_also_if_both_sides_changed_one_file():
 @pytest.mark.parametrize("forgery", FORGERIES)
 async def test_merge_commit_with_anything_more_is_refused(forgery):
     assert not await is_accepted(**FORGERIES[forgery])
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("limit", "needed"), [("MAX_FILES_CHANGED_BY_BOTH", 1), ("MAX_FILE_BYTES", len(MERGED["both"]))]
+)
+async def test_merge_commit_that_is_too_large_to_read_is_refused(limit, needed, monkeypatch):
+    for allowed in (needed, needed - 1):
+        monkeypatch.setattr(f"bot.features.merging.base_merge.{limit}", allowed)
+        assert await is_accepted() is (allowed == needed)

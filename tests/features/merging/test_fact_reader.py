@@ -1,19 +1,25 @@
 """What the state and GitHub show reaches the judge, up to the last look before the write."""
 
+import asyncio
 from dataclasses import replace
 
 import pytest
 
+from bot.features.checks.facts import DependenciesWaived
 from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
+from bot.features.merging.forecast import forecast_from_state
 from bot.features.merging.stored_facts import collect_stored_facts
+from bot.features.merging.tools.service import fetch_judged_listing
+from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
-from bot.vocabulary import ItemState, PinKind, Relation
+from bot.vocabulary import IssueId, ItemState, Permission, PinKind, Relation
 from tests.features.merging.canned_harness import (
     HEAD,
     LONG_AGO,
@@ -193,6 +199,54 @@ def test_library_waits_for_a_dependent_whenever_that_became_one(is_listed):
     if not is_listed:
         desk.link(APP, LIB)
     assert desk.judge() == wait("dependent-pending", APP)
+
+
+@pytest.mark.parametrize("is_waived", [True, False], ids=["waived", "done"])
+def test_dependency_that_is_waived_or_done_holds_nothing_when_its_merge_stops(is_waived):
+    desk = CannedDesk(
+        pin(stage=MergeStage.CONFLICT), pin(APP), answers={"lib/issues/5": show_item(ISSUE, state="closed")}
+    )
+    desk.link(LIB, ISSUE, Relation.CLOSES)
+    desk.link(APP, ISSUE)
+    if is_waived:
+        desk.tell(DependenciesWaived(APP, (ISSUE,), Provenance(1, "anna", Permission.ADMIN), NOW))
+    else:
+        desk.observe(ISSUE, ItemState.CLOSED, ASKED_AT)
+    assert desk.judge(APP) == MERGE
+
+
+@pytest.mark.parametrize(
+    ("issue_state", "has_keyword", "verdict"),
+    [
+        (ItemState.OPEN, True, wait("work-removed", ISSUE)),
+        (ItemState.OPEN, False, MERGE),
+        (ItemState.CLOSED, True, MERGE),
+    ],
+)
+def test_merge_waits_while_it_would_close_an_issue_whose_work_was_taken_out(
+    issue_state, has_keyword, verdict, monkeypatch
+):
+    monkeypatch.setattr("bot.features.merging.stored_facts.is_closed_by_github", lambda *_: has_keyword)
+    desk = CannedDesk()
+    desk.observe(ISSUE, issue_state, ASKED_AT)
+    desk.put(REMOVED_WORK, ISSUE, RemovedWork(LIB))
+    assert desk.judge() == verdict
+
+
+def test_update_waits_behind_an_earlier_pull_request_of_its_base():
+    earlier = IssueId(LIB.repo, 8)
+    desk = CannedDesk(pin(earlier), pin(may_update=True), answers={PULL: show_pull(mergeable_state="behind")}, at=NOW)
+    assert desk.judge() == wait("queued", earlier)
+
+
+@pytest.mark.parametrize(("mergeable", "will_stop"), [(False, True), (None, True), (True, False)])
+def test_conflict_that_ecos_has_read_is_foreseen_until_github_shows_none(mergeable, will_stop):
+    desk = CannedDesk(answers={PULL: show_pull(mergeable=mergeable)})
+    desk.put(REPAIRS, LIB, RepairState(requests=(Request("asked:1", LONG_AGO), Request("conflicts:1", LONG_AGO))))
+    assert forecast_from_state(LIB, desk.audience).will_stop(LIB)
+    assert not forecast_from_state(APP, desk.audience).will_stop(APP)
+    _, forecast = asyncio.run(fetch_judged_listing(LIB, desk.audience, desk.send))
+    assert forecast.will_stop(LIB) is will_stop
 
 
 def test_dependent_that_was_left_out_is_read_from_github():

@@ -272,6 +272,10 @@ def test_library_waits_for_another_library_of_its_dependent_but_not_for_an_unrel
     assert list_related_pulls(LIB, merge) == [OTHER, APP]
 
 
+def test_dependent_waits_for_its_turn_whatever_holds_its_library():
+    assert find_next_step(APP, make_merge(make_library(checks=RUNNING), make_dependent())) == TURN
+
+
 def test_pull_requests_are_not_related_through_a_dependent_that_was_left_out():
     merge = make_merge(make_library(), make_library(OTHER), left_out=[make_pull(APP)])
     assert list_related_pulls(LIB, merge) == []

@@ -162,6 +162,11 @@ async def test_a_large_lock_file_is_read_up_to_the_limit(hub: Hub, padding: int,
     assert await hub.is_accepted(change, project) is is_accepted
 
 
+async def test_manifests_above_the_limit_are_refused(hub: Hub, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.features.merging.pin_commit.MAX_MANIFEST_BYTES", 10)
+    assert not await hub.is_accepted(PACKAGE_MOVE, PROJECT)
+
+
 async def test_a_commit_with_too_many_manifests_is_refused(hub: Hub) -> None:
     paths = [f"part{number}/package.json" for number in range(MAX_CHANGED_PATHS + 1)]
     project = dict.fromkeys(paths, write_manifest("1.0.0"))
