@@ -177,8 +177,8 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
         review = None
         if isinstance(message, PlanShown):
-            review, forecast = fetch_current_review(message.item, audience, environment)
-            message = PlanShown(message.item, forecast)
+            review, prediction = fetch_current_review(message.item, audience, environment)
+            message = PlanShown(message.item, prediction)
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value

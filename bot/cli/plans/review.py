@@ -21,8 +21,8 @@ from bot.features.checks.review_data import (
     UnchangedIssue,
 )
 from bot.features.merging.arguments import CheckSummary, JudgeChecks
-from bot.features.merging.forecast_data import MergeForecast
 from bot.features.merging.operations import CHECKS_OPERATION
+from bot.features.merging.prediction_data import MergePrediction
 from bot.features.runs.verdicts.rule import Verdict
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
@@ -36,8 +36,8 @@ CHECKS_TIMEOUT_SECONDS = 15
 
 def fetch_current_review(
     item: IssueId, audience: Audience, environment: Mapping[str, str]
-) -> tuple[Review, MergeForecast | None]:
-    """Describe the review of ``item``. A running bot asks GitHub for its checks, and for the forecast of its merge."""
+) -> tuple[Review, MergePrediction | None]:
+    """Describe the review of ``item``. A running bot asks GitHub for its checks, and predicts its merge."""
     report = fetch_bot_report(environment)
     describe = partial(describe_review, item, audience, audience.language, read_live_facts(report))
     review = describe()
@@ -51,10 +51,10 @@ def fetch_current_review(
     except (Outage, Misconfigured, UserMistake):
         return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
     summaries = dict(zip(pulls, judged.summaries, strict=True))
-    review = describe(judged.forecast)
+    review = describe(judged.prediction)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
-    return review, judged.forecast
+    return review, judged.prediction
 
 
 def show_review(document: object) -> None:

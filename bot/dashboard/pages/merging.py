@@ -75,8 +75,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     listing = MergeListing({}, ())
     described = describe_merge(item, listing, audience, language)
     if may_write and not described.is_running:
-        listing, forecast = await fetch_judged_listing(item, audience, send, waived=())
-        described = describe_merge(item, listing, audience, language, forecast=forecast)
+        listing, prediction = await fetch_judged_listing(item, audience, send)
+        described = describe_merge(item, listing, audience, language, prediction=prediction)
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]

@@ -1,4 +1,4 @@
-"""Sums up the forecast of a merge as the answer to "can I merge?". No model's verdict has a part in it."""
+"""Sums up the prediction of a merge as the answer to "can I merge?". No model's verdict has a part in it."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -13,9 +13,9 @@ from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.merging.caveats import CaveatKind, MergeCaveat, list_stored_caveats
-from bot.features.merging.forecast import forecast_from_state
-from bot.features.merging.forecast_data import LeftOut, MergeForecast
 from bot.features.merging.listing import MergeListing, judge_completion
+from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.prediction_data import LeftOut, MergePrediction
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import explain_caveat, explain_omission
 from bot.features.merging.tools.service import JudgedListing, fetch_judged_listing
@@ -110,32 +110,32 @@ def describe_outlook(
 ) -> MergeOutlook:
     """Sum up a merge of ``item``, whose review has ``rows``. Without GitHub's answer, use what ecos has read."""
     if judged:
-        listing, forecast = judged
+        listing, prediction = judged
         caveats = listing.caveats
         is_merged = listing.is_merged
     else:
-        forecast = forecast_from_state(item, audience)
-        missing, is_merged = judge_completion(item, forecast.listed, forecast.left_out, audience)
-        caveats = (*list_stored_caveats(forecast.listed, audience.state), *missing)
-    listed = {pull: rows[pull] for pull in forecast.listed if pull in rows}
+        prediction = predict_from_state(item, audience)
+        missing, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
+        caveats = (*list_stored_caveats(prediction.listed, audience.state), *missing)
+    listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     caveats = tuple(caveat for caveat in caveats if audience.can_see_item(caveat.item))
-    stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if forecast.will_stop(pull)]
+    stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]
     warnings = _list_warnings(listed, caveats, audience) if listed else []
     if has_unread_pull or (judged and _has_unshown_head(listing, rows)):
         answer = MergeAnswer.INCOMPLETE
     elif is_merged:
         answer = MergeAnswer.MERGED
     else:
-        answer = _choose_answer(forecast, listed, audience.state, has_warnings=bool(warnings))
+        answer = _choose_answer(prediction, listed, audience.state, has_warnings=bool(warnings))
     return MergeOutlook(
         answer=answer,
-        taken=[row.item for pull, row in listed.items() if not forecast.will_stop(pull)],
+        taken=[row.item for pull, row in listed.items() if not prediction.will_stop(pull)],
         can_be_requested=bool(listed),
-        obstacles=[*stops, *(_describe_omission(row, audience) for row in forecast.left_out)],
+        obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
         warnings=warnings,
         missing_issues=sum(caveat.why is CaveatKind.MISSING for caveat in caveats),
         is_on=audience.state.policy.merge,
-        asked_github=forecast.asked_github,
+        asked_github=prediction.asked_github,
     )
 
 
@@ -159,20 +159,20 @@ def _needs_rerun_by_hand(pull: IssueId, row: PullRow, state: State) -> bool:
 
 
 def _choose_answer(
-    forecast: MergeForecast, listed: Mapping[IssueId, PullRow], state: State, *, has_warnings: bool
+    prediction: MergePrediction, listed: Mapping[IssueId, PullRow], state: State, *, has_warnings: bool
 ) -> MergeAnswer:
-    taken = [pull for pull in listed if not forecast.will_stop(pull)]
+    taken = [pull for pull in listed if not prediction.will_stop(pull)]
     if listed and all(row.is_being_merged for row in listed.values()):
         return MergeAnswer.MERGING
     if not taken:
-        return MergeAnswer.NO if listed or forecast.left_out else MergeAnswer.NO_PULL
+        return MergeAnswer.NO if listed or prediction.left_out else MergeAnswer.NO_PULL
     if _has_stopped_at_same_heads(taken, listed, state):
         return MergeAnswer.STOPPED
-    if forecast.left_out or len(taken) < len(listed):
+    if prediction.left_out or len(taken) < len(listed):
         return MergeAnswer.IN_PART
     if has_warnings:
         return MergeAnswer.WITH_WARNINGS
-    is_waiting = any(held.pull in listed for held in forecast.held) or any(map(_awaits_checks, listed.values()))
+    is_waiting = any(held.pull in listed for held in prediction.held) or any(map(_awaits_checks, listed.values()))
     return MergeAnswer.AFTER_CHECKS if is_waiting else MergeAnswer.YES
 
 
@@ -189,7 +189,7 @@ def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, 
 
 
 def _awaits_checks(row: PullRow) -> bool:
-    """Return whether the checks are unknown, or lack a usual one, for which the page's forecast does not ask."""
+    """Return whether the checks are unknown, or lack a usual one, for which the page's prediction does not ask."""
     return row.checks.judged_head is None or bool(row.checks.skipped or row.checks.missing)
 
 

@@ -63,10 +63,10 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     parts = request.parts
     judged = await try_fetch_listing(plan, viewer, parts)
     if judged:
-        listing, forecast = judged
+        listing, prediction = judged
         for pull, remote in listing.pulls.items():
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
-        review = describe_review(plan, viewer.audience, viewer.audience.state.policy.language, viewer.live, forecast)
+        review = describe_review(plan, viewer.audience, viewer.audience.state.policy.language, viewer.live, prediction)
     else:
         review = await load_review(plan, viewer, parts)
     rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}

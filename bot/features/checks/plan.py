@@ -8,13 +8,12 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.errors import Outage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
-from bot.features.merging.commands import make_sender, make_thread_audience
-from bot.features.merging.forecast import fetch_forecast, forecast_from_state
-from bot.features.merging.forecast_data import MergeForecast
-from bot.features.merging.forecast_texts import ExplainedOrder, explain_order
+from bot.features.merging.commands import make_read_round, make_thread_audience
 from bot.features.merging.listing import fetch_merge_listing, may_merge
+from bot.features.merging.prediction import fetch_prediction, predict_from_state
+from bot.features.merging.prediction_data import MergePrediction
+from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
 from bot.frozen import dataclass
-from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
@@ -53,7 +52,7 @@ class PlanShown(Message):
     """The reply that shows the merge order for ``item``."""
 
     item: IssueId
-    forecast: MergeForecast | None = None
+    prediction: MergePrediction | None = None
     """What GitHub showed when the command was given. Without it, the reply says what ecos has read."""
 
 
@@ -62,7 +61,7 @@ class MergeForeseen(FeatureDetail):
     """What a merge of ``item`` would do, as read from GitHub for ``/ecos plan``."""
 
     item: IssueId
-    forecast: MergeForecast
+    prediction: MergePrediction
 
 
 PLAN_COMMAND_SPEC = CommandSpec(
@@ -83,10 +82,10 @@ def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> Comma
     if isinstance(target, MistakeNoted):
         return CommandAnswer(target)
     foreseen = situation.observed.details.get(MergeForeseen)
-    return CommandAnswer(PlanShown(target, foreseen.forecast if foreseen and foreseen.item == target else None))
+    return CommandAnswer(PlanShown(target, foreseen.prediction if foreseen and foreseen.item == target else None))
 
 
-async def _gather_forecast(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Ask GitHub for the first ``/ecos plan`` of a comment, if its writer could ask for a merge there."""
     written = asked.inbound
     state = asked.state
@@ -98,24 +97,24 @@ async def _gather_forecast(asked: GatherRequest, asking: GatherSources) -> Gathe
     audience = make_thread_audience(item, asked)
     if command.target and (named := look_up_mention(command.target, audience.where, state)):
         item = named[1]
-    reads = ReadRound(make_sender(asked, asking), run_in_turn)
+    reads = make_read_round(asked, asking)
     with suppress(Outage):
         is_known = item in state.items and audience.can_see_item(item)
         if is_known and await may_merge(written.comment.author, [written.item.id], state, reads):
             listing = await fetch_merge_listing(item, audience, reads)
-            forecast = await fetch_forecast(item, listing, audience, reads, with_history=True)
-            return (MergeForeseen(item, forecast),), ()
+            prediction = await fetch_prediction(item, listing, audience, reads, with_history=True)
+            return (MergeForeseen(item, prediction),), ()
     return (), ()
 
 
 PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
-PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_forecast)
+PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
 
 
 def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    forecast = message.forecast or forecast_from_state(message.item, audience)
-    explained = explain_order(message.item, forecast, audience, audience.language)
+    prediction = message.prediction or predict_from_state(message.item, audience)
+    explained = explain_order(message.item, prediction, audience, audience.language)
     order = explained.order
     name = audience.render_item_link(message.item)
     if not (order.free or order.stopped):
@@ -125,7 +124,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         for position, step in enumerate(order.free, 1)
     ]
     stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
-    may_know_less = audience.state.policy.merge and free_lines and not forecast.asked_github
+    may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),

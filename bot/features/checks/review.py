@@ -18,11 +18,11 @@ from bot.features.checks.review_data import (
     UnchangedIssue,
 )
 from bot.features.merging.check_summary import summarize_stored_checks
-from bot.features.merging.forecast import forecast_from_state
-from bot.features.merging.forecast_data import MergeForecast
-from bot.features.merging.forecast_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.merging.harms import describe_harmful_landings
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.prediction_data import MergePrediction
+from bot.features.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.merging.tested_texts import announce_gap, announce_test
 from bot.features.merging.testers import find_last_gap, preview_merge_test
 from bot.features.merging.texts import describe_stage
@@ -57,13 +57,13 @@ from bot.work.texts import render_reason
 
 
 def describe_review(
-    plan: IssueId, audience: Audience, language: Language, live: LiveFacts, forecast: MergeForecast | None = None
+    plan: IssueId, audience: Audience, language: Language, live: LiveFacts, prediction: MergePrediction | None = None
 ) -> Review:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
 
-    Without a ``forecast`` from GitHub, the merge is judged from what ecos has read.
+    Without a ``prediction`` from GitHub, the merge is judged from what ecos has read.
     """
-    explained = explain_order(plan, forecast or forecast_from_state(plan, audience), audience, language)
+    explained = explain_order(plan, prediction or predict_from_state(plan, audience), audience, language)
     steps = (*explained.order.free, *explained.order.stopped)
     pulls = [_describe_pull(step, explained, audience, language) for step in steps]
     covered = {step.item for step in steps}

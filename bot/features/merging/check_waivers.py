@@ -2,13 +2,21 @@
 
 from collections.abc import Collection, Iterable
 
-from bot.frozen import replace
+from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, PinnedPull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemState
+
+
+@dataclass(frozen=True, slots=True)
+class Waivers:
+    """Whose checks a request overrides."""
+
+    of_all: bool = False
+    named: Collection[IssueId] = ()
 
 
 def waive_checks(pulls: Iterable[PinnedPull], waived: Collection[IssueId]) -> tuple[PinnedPull, ...]:

@@ -10,20 +10,22 @@ from bot.commands.canonical import format_reference
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import MergeCaveat
-from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
+from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
-from bot.features.merging.forecast_data import LeftOut
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.merging.prediction import fetch_prediction
+from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.remarks import is_by_person
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefusalReason, MergeRefused
 from bot.features.merging.write import is_merge_under_way
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
+from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -90,6 +92,7 @@ class MergeListed(FeatureDetail):
     """Whether the person may write in the repository of each of these pull requests."""
     caveats: tuple[MergeCaveat, ...] = ()
     is_merged: bool = False
+    held: tuple[HeldPull, ...] = ()
 
 
 @kind("merge-cancellable")
@@ -157,8 +160,9 @@ async def _gather_merge_details(asked: GatherRequest, asking: GatherSources) -> 
     commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
     if any(command.cancel for command in commands):
         details += _list_cancellable_pulls(asked)
-    if any(not command.cancel for command in commands) and asked.state.policy.merge:
-        details += await _fetch_listing_for_comment(asked, asking)
+    merges = [command for command in commands if not command.cancel]
+    if merges and asked.state.policy.merge:
+        details += await _fetch_listing_for_comment(merges[-1], asked, asking)
     return tuple(details), ()
 
 
@@ -177,22 +181,24 @@ def make_thread_audience(item: IssueId, asked: GatherRequest) -> Audience:
     return Audience(asked.state, lambda _: None, "", repository, asked.now)
 
 
-def make_sender(asked: GatherRequest, asking: GatherSources) -> Send:
+def make_read_round(asked: GatherRequest, asking: GatherSources) -> ReadRound:
     async def send(call: Call) -> Outcome:
         (outcome,) = await ask_github(asking, (call,), asked.own)
         return outcome
 
-    return send
+    return ReadRound(send, run_in_turn)
 
 
-async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources) -> tuple[MergeListed, ...]:
+async def _fetch_listing_for_comment(
+    command: Merge, asked: GatherRequest, asking: GatherSources
+) -> tuple[MergeListed, ...]:
     """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
     written = asked.inbound
     state = asked.state
     if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(written, asked, asking):
         return ()
 
-    send = make_sender(asked, asking)
+    send = make_read_round(asked, asking)
     item = written.item.id
     comment = written.comment
     if item not in state.items:
@@ -205,6 +211,9 @@ async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources
     asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
+    named = (name_lookup.look_up_mention(mention, audience.where, state) for mention in command.despite_checks_of)
+    waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
+    prediction = await fetch_prediction(item, listing, audience, send, waivers=waivers)
     listed = MergeListed(
         pulls=listing.pin_pulls(state),
         left_out=listing.left_out,
@@ -212,6 +221,7 @@ async def _fetch_listing_for_comment(asked: GatherRequest, asking: GatherSources
         may_write=may_write,
         caveats=listing.caveats,
         is_merged=listing.is_merged,
+        held=prediction.held,
     )
     return (listed,)
 
@@ -300,6 +310,11 @@ def _accept_request(
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
     shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
+    stops = {held.pull: held for held in listed.held if held.stage is not MergeStage.WAITING}
+    shown = tuple(
+        replace(pinned, stage=stop.stage, note=stop.note) if (stop := stops.get(pinned.pull)) else pinned
+        for pinned in shown
+    )
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     return CommandAnswer(accepted, (MergeRequested(item, request),))
 

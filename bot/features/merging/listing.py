@@ -13,7 +13,7 @@ from bot.features.merging.caveats import (
 )
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
-from bot.features.merging.forecast_data import LeftOut, OmissionReason
+from bot.features.merging.prediction_data import LeftOut, OmissionReason
 from bot.features.merging.remote_repository import (
     MergeablePull,
     fetch_pull,

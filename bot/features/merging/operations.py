@@ -12,7 +12,7 @@ from bot.features.merging.arguments import (
     PlanPulls,
     RequestMerge,
 )
-from bot.features.merging.forecast_data import JudgedChecks
+from bot.features.merging.prediction_data import JudgedChecks
 
 
 def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Mapping
 
 from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
-from bot.features.merging.forecast_data import LeftOut, OmissionReason
+from bot.features.merging.prediction_data import LeftOut, OmissionReason
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeOrder, compute_merge_order, is_pull, list_contributing_items

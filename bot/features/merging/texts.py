@@ -8,8 +8,8 @@ from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note
-from bot.features.merging.forecast_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.merging.prediction_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.selection import list_pulls_in_cycle
 from bot.features.merging.tested_texts import (
     announce_test,
@@ -69,6 +69,7 @@ class MergeAccepted(Message):
     """The reply that lists what ecos will merge, and what it leaves out."""
 
     pulls: tuple[PinnedPull, ...]
+    """The pull requests of the request. One that is known to stop has that stage already."""
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[MergeCaveat, ...] = ()
 
@@ -285,8 +286,13 @@ def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
     return Markdown(" ").join(filter(None, sentences))
 
 
+def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
+    return f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned, audience, audience.language)}"
+
+
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
+    visible = [pinned for pinned in message.pulls if audience.can_see_item(pinned.pull)]
     rows = (
         say.pinned(
             name=audience.render_item_link(pinned.pull),
@@ -295,10 +301,12 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
             despite_checks=pinned.despite_checks,
             steps=_announce_steps(pinned, audience),
         )
-        for pinned in message.pulls
-        if audience.can_see_item(pinned.pull)
+        for pinned in visible
+        if not pinned.has_stopped
     )
+    stops = (_render_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
     accepted = _render_titled_list(say.accepted(), rows, audience)
+    accepted += _render_titled_list(say.will_stop(), stops, audience)
     left_out = _render_left_out_pulls(message.left_out, audience)
     return f"{accepted}{left_out}{_render_caveats(message.caveats, audience)}{say.how_to_cancel()}"
 
@@ -325,11 +333,7 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
     merged = [_render_merged_pull(pinned, audience) for pinned in pulls if pinned.stage is MergeStage.MERGED]
-    stopped = [
-        f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned, audience, audience.language)}"
-        for pinned in pulls
-        if pinned.stage is not MergeStage.MERGED
-    ]
+    stopped = [_render_stop(pinned, audience) for pinned in pulls if pinned.stage is not MergeStage.MERGED]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
     report = _render_titled_list(say.merged(), merged, audience) or f"{without_merges}\n\n"
     if stopped:

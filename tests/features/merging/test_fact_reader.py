@@ -7,7 +7,7 @@ import pytest
 
 from bot.features.checks.facts import DependenciesWaived
 from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
-from bot.features.merging.forecast import forecast_from_state
+from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.stored_facts import collect_stored_facts
 from bot.features.merging.tools.service import fetch_judged_listing
 from bot.record.link import Provenance
@@ -243,10 +243,10 @@ def test_update_waits_behind_an_earlier_pull_request_of_its_base():
 def test_conflict_that_ecos_has_read_is_foreseen_until_github_shows_none(mergeable, will_stop):
     desk = CannedDesk(answers={PULL: show_pull(mergeable=mergeable)})
     desk.put(REPAIRS, LIB, RepairState(requests=(Request("asked:1", LONG_AGO), Request("conflicts:1", LONG_AGO))))
-    assert forecast_from_state(LIB, desk.audience).will_stop(LIB)
-    assert not forecast_from_state(APP, desk.audience).will_stop(APP)
-    _, forecast = asyncio.run(fetch_judged_listing(LIB, desk.audience, desk.send))
-    assert forecast.will_stop(LIB) is will_stop
+    assert predict_from_state(LIB, desk.audience).will_stop(LIB)
+    assert not predict_from_state(APP, desk.audience).will_stop(APP)
+    _, prediction = asyncio.run(fetch_judged_listing(LIB, desk.audience, desk.send))
+    assert prediction.will_stop(LIB) is will_stop
 
 
 def test_dependent_that_was_left_out_is_read_from_github():

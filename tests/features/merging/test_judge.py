@@ -322,7 +322,7 @@ def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(fact
 HELD_BY_APP = stop("dependency", "dependent-stopped", APP)
 WITHOUT_APP = stop("dependency", "dependency-stopped", APP)
 RERUN = wait("checks-to-rerun", names=["tests"])
-FORECASTS = {
+PREDICTIONS = {
     "all merge": ({}, [None, None, None]),
     "nothing is read": ({"unread": Reading, "shown": UNKNOWN, "state": "unknown"}, [None, None, None]),
     "a draft": (DRAFT, [None, None, None]),
@@ -334,7 +334,7 @@ FORECASTS = {
 }
 
 
-@pytest.mark.parametrize(("facts", "holds"), **list_rows(FORECASTS))
+@pytest.mark.parametrize(("facts", "holds"), **list_rows(PREDICTIONS))
 def test_merge_of_a_chain_ends_as_its_middle_allows_and_an_unrelated_pull_merges(facts, holds):
     middle = make_dependent(dependents=frozenset([SITE]), **facts)
     merge = make_merge(make_library(dependents=(APP, SITE)), middle, make_dependent(SITE, (APP,)), make_pull(OTHER))

@@ -4,7 +4,7 @@ The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
 import asyncio
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -25,13 +25,13 @@ from bot.features.merging.arguments import (
 )
 from bot.features.merging.caveats import list_unfinished_pulls
 from bot.features.merging.check_summary import fetch_check_summary
-from bot.features.merging.check_waivers import list_stray_waivers, waive_checks
+from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
-from bot.features.merging.forecast import fetch_forecast
-from bot.features.merging.forecast_data import JudgedChecks, MergeForecast
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
+from bot.features.merging.prediction import fetch_prediction
+from bot.features.merging.prediction_data import JudgedChecks, MergePrediction
 from bot.features.merging.progress.steps import list_merge_steps
 from bot.features.merging.progress.summary import summarize_merge
 from bot.features.merging.reading_ahead import read_ahead_for_listing
@@ -66,7 +66,7 @@ from bot.vocabulary import Instant, IssueId, IssueRef, Language
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
 NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
-JudgedListing = tuple[MergeListing, MergeForecast]
+JudgedListing = tuple[MergeListing, MergePrediction]
 
 
 class ListOutdated(UserMistake):
@@ -85,17 +85,17 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     audience = make_audience(caller)
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
     listing = MergeListing({}, ())
-    forecast = None
+    prediction = None
     if not arguments.only_request:
-        all_waived = find_open_pulls(item, audience) if arguments.despite_checks else waived
-        listing, forecast = await fetch_judged_listing(item, audience, caller.ports.github.send, all_waived)
+        waivers = Waivers(arguments.despite_checks, waived)
+        listing, prediction = await fetch_judged_listing(item, audience, caller.ports.github.send, waivers)
     _refuse_stray_waivers(waived, listing, audience)
     return describe_merge(
         item,
         listing,
         audience,
         Language.ENGLISH,
-        forecast=forecast,
+        prediction=prediction,
         command=f'ecos plan "{get_issue_ref(audience.state, item)}"',
         releases=arguments.releases,
         waived=waived,
@@ -114,13 +114,13 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
         summaries[pull] = await fetch_check_summary(pull, audience, reads)
 
     await reads.read_ahead([partial(fetch_summary, pull) for pull in pulls])
-    forecast = None
+    prediction = None
     if arguments.item:
         item = caller.resolve_item(arguments.item)
         with suppress(Outage):
             listing = await fetch_merge_listing(item, audience, reads)
-            forecast = await fetch_forecast(item, listing, audience, reads, with_history=True)
-    return JudgedChecks(tuple(map(summaries.get, pulls)), forecast)
+            prediction = await fetch_prediction(item, listing, audience, reads, with_history=True)
+    return JudgedChecks(tuple(map(summaries.get, pulls)), prediction)
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
@@ -143,7 +143,7 @@ def describe_merge(
     audience: Audience,
     language: Language,
     *,
-    forecast: MergeForecast | None = None,
+    prediction: MergePrediction | None = None,
     command: str = PLAN_COMMAND,
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
@@ -170,13 +170,13 @@ def describe_merge(
     ]
     holds = {
         held.pull: explain_hold(held, item, audience, language)
-        for held in (forecast.held if forecast else ())
+        for held in (prediction.held if prediction else ())
         if held.is_notable
     }
     to_merge = [
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
-            will_stop=forecast is not None and forecast.will_stop(pinned.pull),
+            will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             pins=str(announce_pins(pinned.pins, audience, language)),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
@@ -293,13 +293,13 @@ def _refuse_stray_waivers(waived: Sequence[IssueId], listing: MergeListing, audi
 
 
 async def fetch_judged_listing(
-    item: IssueId, audience: Audience, send: Send, waived: Collection[IssueId] | None = None
+    item: IssueId, audience: Audience, send: Send, waivers: Waivers | None = None
 ) -> JudgedListing:
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
     reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
     listing = await add_caveats(await fetch_merge_listing(item, audience, reads), audience.state, reads)
-    return listing, await fetch_forecast(item, listing, audience, reads, waived=waived)
+    return listing, await fetch_prediction(item, listing, audience, reads, waivers=waivers)
 
 
 def _start_round(send: Send) -> ReadRound:

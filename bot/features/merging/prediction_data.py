@@ -1,4 +1,4 @@
-"""Defines the forecast of a merge. It is sent to the terminal, and stored with the reply to ``/ecos plan``."""
+"""Defines the prediction of a merge. It is sent to the terminal, and stored with the reply to ``/ecos plan``."""
 
 from enum import StrEnum
 
@@ -46,7 +46,7 @@ class HeldPull:
 
 
 @dataclass(frozen=True, slots=True)
-class MergeForecast:
+class MergePrediction:
     """What a request to merge would do if somebody made it now."""
 
     listed: tuple[IssueId, ...]
@@ -66,4 +66,4 @@ class JudgedChecks:
 
     summaries: tuple[CheckSummary | None, ...]
     """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
-    forecast: MergeForecast | None = None
+    prediction: MergePrediction | None = None

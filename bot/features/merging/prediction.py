@@ -5,19 +5,15 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.merging.candidate import WAIT, MergeCandidate
+from bot.features.merging.check_waivers import Waivers, waive_checks
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
-from bot.features.merging.forecast_data import HeldPull, LeftOut, MergeForecast, OmissionReason
 from bot.features.merging.judge import judge_merge
 from bot.features.merging.listing import MergeListing
+from bot.features.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
-from bot.features.merging.selection import (
-    find_open_pulls,
-    is_by_outsider,
-    select_pulls,
-    sort_for_merging,
-)
+from bot.features.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.merging.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -25,11 +21,12 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.model import State
 from bot.vocabulary import Index, IssueId
 
 
-def forecast_from_state(item: IssueId, audience: Audience) -> MergeForecast:
-    """Forecast a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
+def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
+    """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
     state = audience.state
     pulls = sort_for_merging(find_open_pulls(item, audience), audience)
     outsiders = [pull for pull in pulls if pull != item and is_by_outsider(pull, state)]
@@ -42,27 +39,26 @@ def forecast_from_state(item: IssueId, audience: Audience) -> MergeForecast:
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [_pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
-    merge = _imagine_request(item, pinned_pulls, audience, waived=None)
-    return MergeForecast(selection.taken, selection.left_out, _list_held_pulls(merge))
+    merge = _imagine_request(item, pinned_pulls, audience, None)
+    return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
 
 
-async def fetch_forecast(
+async def fetch_prediction(
     item: IssueId,
     listing: MergeListing,
     audience: Audience,
     reads: ReadRound,
     *,
-    waived: Collection[IssueId] | None = None,
+    waivers: Waivers | None = None,
     with_history: bool = False,
-) -> MergeForecast:
-    """Forecast the merge of ``listing`` from what GitHub shows now. Raises Outage.
+) -> MergePrediction:
+    """Predict the merge of ``listing`` from what GitHub shows now. Raises Outage.
 
-    ``waived`` are to be merged despite their checks; by default, those that wait for such a merge already.
+    The ``waivers`` are by default those of the request that is under way.
     Only ``with_history``, which takes many more requests, it names a usual check that has not come.
     """
-    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waived=waived)
+    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
     reader = FactReader(merge, audience, reads, with_history=with_history)
-
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
 
     async def read_facts(pull: IssueId) -> None:
@@ -79,38 +75,35 @@ async def fetch_forecast(
     for pull in own_pulls:  # A read ahead hides an outage.
         await read_facts(pull)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
-    return MergeForecast(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
+    return MergePrediction(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
 
 
 def _imagine_request(
-    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, *, waived: Collection[IssueId] | None
+    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, waivers: Waivers | None
 ) -> MergeFacts:
     """Return the stored facts of a new request. For a pull request, it also has those around it."""
     state = audience.state
-    around = (
-        {step.item: step for step in compute_merge_order_around(item, audience).free} if is_pull(item, audience) else {}
-    )
-    pulls = {pull: _pin_stored_pull(pull, audience) for pull in around} | {
-        pinned.pull: pinned for pinned in pinned_pulls
-    }
-    if waived is None:
-        waived = {
-            pinned.pull
-            for request in MERGE_REQUESTS.of(state).values()
-            for pinned in request.waiting_pulls
-            if request.despite_checks or pinned.despite_checks
-        }
-    now = max(audience.now or state.recorded_at, state.recorded_at)
+    waivers = waivers or _find_waivers_in_force(item, state)
+    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) else ()
+    pulls = {step.item: _pin_stored_pull(step.item, audience) for step in around}
+    pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
     request = MergeRequest(
-        DASHBOARD_OPERATOR,
-        now,
-        tuple(replace(pinned, despite_checks=pull in waived) for pull, pinned in pulls.items()),
-        despite_checks=pulls.keys() <= {*waived},
+        by=DASHBOARD_OPERATOR,
+        at=max(audience.now or state.recorded_at, state.recorded_at),
+        pulls=waive_checks(pulls.values(), waivers.named),
+        despite_checks=waivers.of_all,
         entry=Index(state.applied_index + 1),
     )
     if around:
-        return _collect_facts_one_by_one(request, around, audience)
-    return replace(collect_stored_facts(request, audience, now), is_on=True)
+        return _collect_facts_one_by_one(request, {step.item: step for step in around}, audience)
+    return replace(collect_stored_facts(request, audience, request.at), is_on=True)
+
+
+def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None or not request.waiting_pulls:
+        return Waivers()
+    return Waivers(request.despite_checks, [pinned.pull for pinned in request.pulls if pinned.despite_checks])
 
 
 def _collect_facts_one_by_one(

@@ -1,6 +1,6 @@
-"""Arranges the forecast of a merge for ``/ecos plan`` and the review, and words it. Pure."""
+"""Arranges the prediction of a merge for ``/ecos plan`` and the review, and words it. Pure."""
 
-from bot.features.merging.forecast_data import MergeForecast, OmissionReason
+from bot.features.merging.prediction_data import MergePrediction, OmissionReason
 from bot.features.merging.selection import find_open_pulls, list_pulls_in_cycle
 from bot.features.merging.texts import TEXTS, explain_cycle, explain_hold, explain_omission
 from bot.frozen import dataclass, replace
@@ -19,20 +19,20 @@ class ExplainedOrder:
     """What holds a pull request, unless the list of its dependencies says it all."""
 
 
-def explain_order(item: IssueId, forecast: MergeForecast, audience: Audience, language: Language) -> ExplainedOrder:
-    """Arrange the pull requests of a plan, or those around a pull request, as ``forecast`` says."""
+def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience, language: Language) -> ExplainedOrder:
+    """Arrange the pull requests of a plan, or those around a pull request, as ``prediction`` says."""
     order = compute_merge_order_around(item, audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
-    refused = [row for row in forecast.left_out if row.why is not OmissionReason.WAITS]
+    refused = [row for row in prediction.left_out if row.why is not OmissionReason.WAITS]
     remarks = {row.pull: explain_omission(row, audience, language, "") for row in refused}
     if is_pull(item, audience):
         listed = [step.item for step in order.free if step.item not in remarks]
     else:
-        listed = [pull for pull in forecast.listed if pull in steps]
+        listed = [pull for pull in prediction.listed if pull in steps]
         elsewhere = TEXTS[language].omission(why="elsewhere", names="", command="")
         remarks |= dict.fromkeys(steps.keys() - find_open_pulls(item, audience), elsewhere)
-    remarks |= {held.pull: explain_hold(held, item, audience, language) for held in forecast.held if held.is_notable}
-    free = [pull for pull in listed if not forecast.will_stop(pull)]
+    remarks |= {held.pull: explain_hold(held, item, audience, language) for held in prediction.held if held.is_notable}
+    free = [pull for pull in listed if not prediction.will_stop(pull)]
     stopped = tuple(step for pull, step in steps.items() if pull not in free)
     return ExplainedOrder(replace(order, free=tuple(steps[pull] for pull in free), stopped=stopped), remarks)
 

@@ -89,11 +89,11 @@ class RandomPlan:
 
 def read_terminal(desk):
     """Return what ``ecos plan`` says can merge, and for which of those it names a wait."""
-    forecast = desk.ask(JudgeChecks((), desk.plan)).forecast
+    prediction = desk.ask(JudgeChecks((), desk.plan)).prediction
     audience = LedgerView(desk.history, desk.state).build_audience()
-    review = describe_review(desk.get_item_id(desk.plan), audience, Language.ENGLISH, NO_LIVE_FACTS, forecast)
+    review = describe_review(desk.get_item_id(desk.plan), audience, Language.ENGLISH, NO_LIVE_FACTS, prediction)
     free = [f"{row.item.repository}#{row.item.number}" for row in review.pull_requests if not row.stopped]
-    held = {row.pull for row in forecast.held}
+    held = {row.pull for row in prediction.held}
     return free, {pull for pull in free if desk.get_item_id(pull.removeprefix("gerivdb/")) in held}
 
 
@@ -139,6 +139,16 @@ def test_comment_and_merge_page_say_why_a_library_is_held_back(language, words):
     assert desk.list_reply_texts(desk.plan)[-1].count(words) == 2
     assert f"`/ecos merge --despite-checks-of gerivdb/{THIRD}`" in desk.list_reply_texts(desk.plan)[-1]
     assert words in Visitor(desk, "anna").html(locate("merge", desk))
+
+
+@pytest.mark.parametrize(("option", "stops"), [("", 1), ("--despite-checks", 0), (f"--despite-checks-of {THIRD}", 0)])
+def test_reply_to_a_merge_comment_promises_only_what_will_merge(option, stops):
+    desk = MergeHarness()
+    desk.end_checks(THIRD, conclusion="failure")
+    desk.settle()
+    desk.comment_and_settle("anna", desk.plan, f"/ecos merge {option}")
+    assert desk.read_thread().count("These will not be merged") == stops
+    assert desk.read_thread().count("I merge these in order") == 1 - stops
 
 
 def test_list_holds_nothing_back_for_checks_that_are_overridden():
