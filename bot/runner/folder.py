@@ -99,6 +99,8 @@ class IssueFiles:
         """The local files for the issue's readings. They lie with the logs, and expire like those."""
         self.failed_output = root / "issues" / f"{name}.output"
         """The whole output of the tests that have failed in the last attempt, if any have."""
+        self.job_mark = root / "issues" / f"{name}.job"
+        """While a job uses ``scratch``, this file has the name of the profile whose programs run there."""
         self._saved_path = root / "issues" / f"{name}.json"
         self._temporary_path = root / "issues" / f"{name}.new"
         self._lock_path = root / "issues" / f"{name}.lock"
@@ -189,6 +191,11 @@ class Folder:
     def get_command_finder_files(self, repository: str) -> IssueFiles:
         """Return the files with which an agent looks for the test commands of ``repository``."""
         return IssueFiles(self.root, f"{repository}#commands")
+
+    def list_begun_jobs(self) -> list[tuple[IssueFiles, str]]:
+        """List the files and the profile of each job that runs, or whose runner was killed. Raises OSError."""
+        marks = sorted(self.root.glob("issues/*.job"))
+        return [(IssueFiles(self.root, mark.stem), mark.read_text("utf-8", "replace")) for mark in marks]
 
     def list_repair_reports(self) -> list[Path]:
         """List the files with the reports of repairs that are not posted yet."""

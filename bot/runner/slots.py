@@ -23,6 +23,7 @@ from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.disk.cleaning import FolderCleaner
 from bot.runner.disk.guard import DiskGuard
+from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import JobLoop
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -222,6 +223,7 @@ class AgentRunner:
 
     async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Describe the profile for the loop of jobs."""
+        await end_abandoned_jobs(self._parts.folder, [self._parts.profile], self._parts.environment)
         reviews_plans = not (self._work_request.issue or self._disk_guard.lacks_room)
         return [offer_profile(self._parts.profile, reviews_plans=reviews_plans)]
 

@@ -13,6 +13,7 @@ from bot.features.runs.jobs.arguments import MACHINE_PROFILE, MAX_PROFILES_PER_R
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
+from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.recorded import load_local_profile
@@ -68,6 +69,7 @@ class LocalProfiles:
             else:
                 chosen_kinds = {job.kind for job in own_jobs if job.is_personal}
                 offers.append(offer_profile(profile, chosen_kinds))
+        await end_abandoned_jobs(self.folder, self._offered.values(), self.environment)
         return offers
 
     async def _enroll(self, profile: AgentLaunchProfile) -> None:

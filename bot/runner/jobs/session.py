@@ -11,9 +11,11 @@ from bot.features.runs.jobs.arguments import LeasedJob, ReportJob, ReportResult
 from bot.features.runs.operations import REPORT_JOB
 from bot.record.plain import from_plain, to_plain
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, BotConnection
+from bot.runner.jobs.leftovers import clean_up_job
 from bot.system.tasks import cancel_and_wait, wait_for
 
 if TYPE_CHECKING:
+    from bot.runner.agents.profiles import AgentLaunchProfile
     from bot.runner.folder import IssueFiles
     from bot.runner.parts import RunnerParts
     from bot.runner.reading.agent import ReadingAgent
@@ -71,13 +73,21 @@ class JobSession:
         return False
 
     @asynccontextmanager
-    async def use_files(self, files: "IssueFiles") -> AsyncIterator[None]:
-        """Wait until no other process uses ``files``. A runner that has lost its lease may not know that yet."""
-        self.parts.folder.create_subfolders()
+    async def use_files(self, files: "IssueFiles", profile: "AgentLaunchProfile | None" = None) -> AsyncIterator[None]:
+        """Reserve ``files`` for the programs of ``profile`` or of the job's own, and clean up before and after."""
+        parts = self.parts
+        profile = profile or parts.profile
+        parts.folder.create_subfolders()
+        # A runner that has lost its lease may not know that yet.
         while not (lock := files.try_lock()):  # noqa: ASYNC110 nothing signals the end of another process's lock
             await asyncio.sleep(LOCK_POLL_SECONDS)
         with closing(lock):
-            yield
+            await clean_up_job(files, profile, parts.environment)
+            files.job_mark.write_text(profile.name, "utf-8")
+            try:
+                yield
+            finally:
+                await clean_up_job(files, profile, parts.environment)
 
     async def keep_lease(self, work: Coroutine[Any, Any, str]) -> None:
         """Run ``work``, which returns its fault, until it ends or the bot stops it. Then end the lease."""

@@ -1,9 +1,7 @@
 """Lets a profile's agent try commands in a scratch checkout, and reports the list that it answers with."""
 
-import asyncio
 import platform
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 
 from bot.errors import EcosError, UserMistake
@@ -25,7 +23,6 @@ from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
 from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
 from bot.runner.testing.commit_tests import CommitTester
-from bot.system.files import remove_tree
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
 
@@ -50,11 +47,7 @@ async def _find_commands(session: JobSession, repository: str) -> FoundCommands:
         current = await _try_current_commands(parts, base)
         agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
         session.count_agent(agent)
-        try:
-            return await _ask_in_checkout(CommitTester(parts, files, files.log), base, current, agent)
-        finally:
-            with suppress(OSError):  # The next search tries again.
-                await asyncio.to_thread(remove_tree, files.scratch)
+        return await _ask_in_checkout(CommitTester(parts, files, files.log), base, current, agent)
 
 
 async def _try_current_commands(parts: RunnerParts, base: BaseCommit) -> Sequence[CommandResult]:

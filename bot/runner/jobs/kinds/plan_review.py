@@ -1,25 +1,21 @@
 """Lets the reviewer compare the pull requests of a joint run with its plan, and reports the findings."""
 
 import asyncio
-from contextlib import suppress
-from dataclasses import replace
 from pathlib import Path
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.proof import ModelReview, ReviewFailure
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.attempt.reviewing.booking import NotReviewed
-from bot.runner.blame.trial import prepare_trial
 from bot.runner.jobs.plan_review.checkouts import PlanCheckouts
 from bot.runner.jobs.plan_review.prompt import render_plan_prompt
 from bot.runner.jobs.session import JobSession
-from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
-from bot.system.files import remove_tree
 
 
 async def run_job(session: JobSession) -> None:
@@ -28,52 +24,28 @@ async def run_job(session: JobSession) -> None:
     if (reviewer := parts.profile.reviewer_profile) is None:
         raise Misconfigured(f"{parts.profile.name} no longer has a reviewer")
     files = parts.folder.get_plan_review_files(parts.profile.name)
-    async with session.use_files(files):
-        launch_job = _build_launch_job(parts, reviewer, files.scratch)
-        await _clean_up(launch_job)
-        try:
-            await _PlanReviewExecutor(session, session.read_order(PlanReviewJob), launch_job).run()
-        finally:
-            await _clean_up(launch_job)
-
-
-def _build_launch_job(parts: RunnerParts, reviewer: AgentLaunchProfile, folder: Path) -> launch.LaunchJob:
-    """Return how the reviewer starts, before it has checkouts. It gets no token, neither for ecos nor for GitHub."""
-    return launch.LaunchJob(
-        profile=reviewer,
-        repository="",
-        workspace=folder,
-        clone=folder,
-        folder=folder,
-        log=folder / "log",
-        environment=parts.environment,
-    )
-
-
-async def _clean_up(launch_job: launch.LaunchJob) -> None:
-    """Remove the checkouts, and end a reviewer that a killed runner has left."""
-    if launch_job.folder.exists():
-        with suppress(launch.CannotStart, OSError):  # The next review tries again.
-            await supervise.end_leftover_processes(launch_job)
-            await supervise.end_leftover_processes(prepare_trial(launch_job))
-            await asyncio.to_thread(remove_tree, launch_job.folder)
+    async with session.use_files(files, reviewer):
+        await _PlanReviewExecutor(session, session.read_order(PlanReviewJob), reviewer, files.scratch).run()
 
 
 class _PlanReviewExecutor:
-    """Runs one review, which the bot has booked."""
+    """Runs one review, which the bot has booked. The reviewer gets no token, neither for ecos nor for GitHub."""
 
-    def __init__(self, session: JobSession, job: PlanReviewJob, launch_job: launch.LaunchJob) -> None:
+    def __init__(self, session: JobSession, job: PlanReviewJob, reviewer: AgentLaunchProfile, folder: Path) -> None:
         self._session = session
         self._parts = parts = session.parts
         self._job = job
-        self._reviewer_name = launch_job.profile.name
+        self._reviewer_name = reviewer.name
         # Each review has a new folder, since Windows may refuse to delete the last one.
-        self._checkouts = PlanCheckouts(parts, job, launch_job.folder / session.job.lease[:6])
-        self._launch_job = replace(
-            launch_job,
+        self._checkouts = PlanCheckouts(parts, job, folder / session.job.lease[:6])
+        self._launch_job = launch.LaunchJob(
+            profile=reviewer,
+            repository="",
             workspace=self._checkouts.scratch.workspace,
             clone=self._checkouts.scratch.empty_folder,
+            folder=folder,
             log=parts.folder.get_issue_files(job.item).log,
+            environment=parts.environment,
             tokens=tuple(launch.list_secret_values(parts.profile, parts.environment, (parts.pulls.token(),))),
         )
         self._agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)

@@ -1,7 +1,5 @@
 """Lets an agent plan a split, and carries out the bot's orders until the bot is content."""
 
-import asyncio
-from contextlib import suppress
 from dataclasses import replace
 
 import msgspec
@@ -9,14 +7,12 @@ import msgspec
 from bot.errors import Outage
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
-from bot.runner.agents import launch, supervise
-from bot.runner.blame.trial import prepare_trial
+from bot.runner.agents import launch
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.attachments import load_attachments
 from bot.runner.reading.scratch import ScratchFolder
-from bot.system.files import remove_tree
 
 MAX_RESULT_BYTES = 250_000
 """The size of the largest result that fits into a request to the bot."""
@@ -27,13 +23,10 @@ async def run_job(session: JobSession) -> None:
     parts = session.parts
     async with session.use_files(parts.folder.get_reading_files(parts.profile.name)):
         planner = _Planner(session, session.read_order(PlanningOrder).reading)
-        try:
-            while True:
-                await session.report(await planner.carry_out(session.read_order(PlanningOrder).step))
-                if not await session.wait_for_order():
-                    break
-        finally:
-            await planner.remove_files()
+        while True:
+            await session.report(await planner.carry_out(session.read_order(PlanningOrder).step))
+            if not await session.wait_for_order():
+                break
 
 
 class _Planner:
@@ -62,10 +55,6 @@ class _Planner:
         session.count_agent(self._agent)
         self._has_checkouts = False
 
-    async def remove_files(self) -> None:
-        with suppress(OSError):  # The next reading tries again.
-            await asyncio.to_thread(remove_tree, self._launch_job.folder)
-
     async def carry_out(self, order: ReadingOrder) -> ReadingResult:
         """Return the result of ``order`` without secrets. A fault of this machine is a result too."""
         try:
@@ -91,8 +80,5 @@ class _Planner:
         names = ", ".join(checkout.repository for checkout in job.checkouts)
         detail = f"{job.profile} reads {names} for {job.item}. `ecos run logs {job.item}` shows its output."
         self._parts.report(RunnerEvent(event="notice", detail=detail))
-        await supervise.end_leftover_processes(self._launch_job)
-        await supervise.end_leftover_processes(prepare_trial(self._launch_job))
-        await self.remove_files()
         await self._scratch.fill()
         self._has_checkouts = True

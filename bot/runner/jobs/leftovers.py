@@ -1,0 +1,44 @@
+"""Ends the programs and removes the checkouts that a job has left. A killed runner's agent would go on spending."""
+
+import asyncio
+from collections.abc import Iterable, Mapping
+from contextlib import closing, suppress
+
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.folder import Folder, IssueFiles
+from bot.system.files import remove_file, remove_tree
+
+
+async def end_abandoned_jobs(
+    folder: Folder, profiles: Iterable[AgentLaunchProfile], environment: Mapping[str, str]
+) -> None:
+    """Clean up after the jobs of ``profiles`` and of their reviewers that no process does any more."""
+    by_name = {profile.name: profile for own in profiles for profile in (own.reviewer_profile, own) if profile}
+    with suppress(OSError):  # The next look tries again.
+        for files, name in folder.list_begun_jobs():
+            if name in by_name and (lock := files.try_lock()):
+                with closing(lock):
+                    await clean_up_job(files, by_name[name], environment)
+
+
+async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
+    """End what runs for the job that had ``files``, and remove its scratch folder. Call this with their lock."""
+    # The loop of jobs must stay quick to import.
+    from bot.runner.agents import launch, supervise  # noqa: PLC0415
+    from bot.runner.blame.trial import prepare_trial  # noqa: PLC0415
+
+    folder = files.scratch
+    job = launch.LaunchJob(
+        profile=profile,
+        repository="",
+        workspace=folder,
+        clone=folder,
+        folder=folder,
+        log=folder / "log",
+        environment=environment,
+    )
+    with suppress(launch.CannotStart, OSError):  # The next job with these files tries again.
+        await supervise.end_leftover_processes(job)
+        await supervise.end_leftover_processes(prepare_trial(job))
+        await asyncio.to_thread(remove_tree, folder)
+    remove_file(files.job_mark)
