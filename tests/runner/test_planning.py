@@ -2,15 +2,20 @@
 
 import asyncio
 import json
+import re
 import signal
 import sys
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
+from bot.features.claims.operations import ADD_AGENT
+from bot.features.claims.tools.arguments import AgentRow
 from bot.features.runs import arguments as runs
+from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob
 from bot.features.runs.limits import build_budget
-from bot.features.runs.operations import LIST, SET
+from bot.features.runs.operations import LIST, REPORT_JOB, SET, TAKE_JOB
 from bot.features.runs.released.arguments import ReportReading, TakeReading
 from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
@@ -69,6 +74,48 @@ async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
         assert (planner.records / "refused").exists()
         assert (lab.files("api").keys(), lab.pulls(), lab.faults()) == ({"README.md"}, {}, [])
         assert not planner.machine.parts.folder.get_reading_files(PROFILE).scratch.exists()
+
+
+@pytest.mark.guard
+async def test_order_for_a_token_has_nothing_of_the_repositories_that_it_does_not_cover(tmp_path):
+    async with open_planner(tmp_path, "Sell gift cards.\n\n- [ ] Store the gift cards\n") as planner:
+        planner.lab.open("vault", "Gift cards with marmalade", f"Part-Of: {PLAN}")
+        planner.lab.open("web", "Store the gift cards")
+        bot = planner.machine.parts.bot
+        token = (await bot.call(ADD_AGENT, AgentRow(name="far", repositories=("shop/api",), jobs=True))).token
+        await planner.ask()
+        request = TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=("planning",)),))
+        job = (await bot.call(TAKE_JOB, replace(request, only=(planner.board.posted[0].job.subject,)), token)).job
+        answer = build_answer(build_issue(repository="nowhere"), build_issue("N2", "Store the gift cards"))
+
+        await bot.call(REPORT_JOB, ReportJob(lease=job.lease, result={"number": 1, "answer": answer}), token)
+
+        orders = [job.order]
+        while "Choose one of: api." not in str(orders[-1]):
+            number = orders[-1].number
+            report = ReportJob(lease=job.lease, order_number=number, result={"number": number} if orders[1:] else None)
+            reply = await bot.call(REPORT_JOB, report, token)
+            assert reply.may_go_on
+            orders += filter(None, [reply.order])
+        assert "Sell gift cards" in str(job.order)
+        assert not re.findall(r"\b(vault|web|marmalade)\b(?! address)", str(orders))
+
+
+async def test_answer_is_not_used_if_another_runner_has_looked_for_its_quotes(planner):
+    bot = planner.machine.parts.bot
+    await planner.ask()
+    [posted] = planner.board.posted
+    offer = OfferedProfile(name=PROFILE, kinds=("planning",))
+    job = (await bot.call(TAKE_JOB, TakeJob(runner="first", profiles=(offer,), only=(posted.job.subject,)))).job
+    answer = build_answer(build_issue(repository="web"))
+    await bot.call(REPORT_JOB, ReportJob(lease=job.lease, result={"number": 1, "answer": answer}))
+    await planner.lab.until(lambda: posted.order_number == 2)
+    await bot.call(TAKE_JOB, TakeJob(runner="first"))
+    await planner.lab.until(lambda: not planner.board.leases)
+
+    await planner.serve()
+
+    assert FELL_BACK in await planner.read_reply()
 
 
 @pytest.mark.guard

@@ -6,9 +6,9 @@ answers.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
@@ -33,7 +33,7 @@ from bot.features.split import paths, verify
 from bot.features.split.code.readings import FileLookupRecords
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
-from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
+from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, PlanComments, fetch_discussion
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -153,6 +153,33 @@ def map_open_lines_to_starts(brief: Brief, audience: Audience) -> dict[FactId, i
     for line in list_lines_without_work(brief.target, audience):
         starts[line.words].append(line.start)
     return {line.id: starts[line.words].pop(0) for line in brief.theory if starts[line.words]}
+
+
+@dataclass(frozen=True, slots=True)
+class PlanSurroundings:
+    """What an agent gets in place of the crew's tools."""
+
+    destinations: Mapping[RepoId, tuple[str, str]]
+    """The name and the description of each repository in which issues can be filed, the likeliest first."""
+    skills: Sequence[str]
+    items: Mapping[IssueId, object]
+    """The items that may be the same work."""
+    comments: Sequence[PlanComment]
+
+    def describe(self, covered_repos: Container[RepoId]) -> dict[str, object]:
+        """Return the data for the prompt of an agent that may know only of ``covered_repos``."""
+        destinations = [row for repo, row in self.destinations.items() if repo in covered_repos]
+        return {
+            **_list_destinations(destinations),
+            "skills": self.skills,
+            "existing_items": [row for item, row in self.items.items() if item.repo in covered_repos],
+            "maintainers_comments": self.comments,
+        }
+
+
+def _list_destinations(rows: Sequence[tuple[str, str]]) -> dict[str, object]:
+    listed = dict(rows[:MAX_LISTED_REPOSITORIES])
+    return {"repositories": listed, **({"not_listed": len(rows) - len(listed)} if len(rows) > len(listed) else {})}
 
 
 class SplitLookups(TextTrustChecker):
@@ -296,7 +323,7 @@ class SplitLookups(TextTrustChecker):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
         return paragraphs
 
-    async def describe_surroundings(self, brief: Brief, repos: Collection[RepoId]) -> dict[str, object]:
+    async def describe_surroundings(self, brief: Brief, repos: Collection[RepoId]) -> PlanSurroundings:
         """Return what an agent gets in place of tools: repositories, comments, and items that may be the same work.
 
         Those are the items that resemble the plan, and the newest open ones of ``repos``.
@@ -307,26 +334,27 @@ class SplitLookups(TextTrustChecker):
             item for item in items if item.repo in repos and item != self._plan and items[item].state is ItemState.OPEN
         ]
         open_items.sort(key=lambda item: -items[item].updated_at)
-        return {
-            **await self._describe_destinations(""),
-            "existing_items": await self._summarize_items(
-                dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS])), MAX_LISTED_NAMES + MAX_OPEN_ITEMS
-            ),
-            "maintainers_comments": (await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
-        }
+        candidates = dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS]))
+        return PlanSurroundings(
+            destinations=await self._fetch_destinations(),
+            skills=verify.list_roster_skills(self._build_audience()),
+            items=await self._summarize_items(candidates, MAX_LISTED_NAMES + MAX_OPEN_ITEMS),
+            comments=(await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
+        )
 
-    async def mend_paths(self, proposal: Proposal) -> Proposal:
-        """Return ``proposal`` with its paths as they are verified and shown."""
-        return (await self._check_paths(proposal)).proposal
+    async def mend_paths(self, proposal: Proposal, covered_repos: Container[RepoId] | None = None) -> Proposal:
+        """Return ``proposal`` with its paths as they are verified and shown. ``covered_repos`` limits the lookups."""
+        repos = self.state.repositories if covered_repos is None else covered_repos
+        return (await self._check_paths(proposal, repos)).proposal
 
-    async def _check_paths(self, proposal: Proposal) -> paths.CheckedPaths:
+    async def _check_paths(self, proposal: Proposal, repos: Container[RepoId]) -> paths.CheckedPaths:
         """Fetch the file lists of the repositories in which ``proposal`` names paths, and check the paths
         against them.
         """
         trees = {}
         for name in sorted(paths.list_repositories_with_paths(proposal)):
             repo = resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
-            if repo is not None and (tree := await self.list_files(repo)):
+            if repo is not None and repo in repos and (tree := await self.list_files(repo)):
                 trees[name] = tree
         mark = str(TEXTS[self._build_audience().language].new_path())
         return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
@@ -367,13 +395,19 @@ class SplitLookups(TextTrustChecker):
             self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
             return {"error": "This lookup failed. Go on without it."}
 
-    async def list_proposal_problems(self, proposal: Proposal, brief: Brief) -> list[object]:
-        """Return advice for the planner on each problem of its proposal's issues, dependencies and paths."""
+    async def list_proposal_problems(
+        self, proposal: Proposal, brief: Brief, covered_repos: Container[RepoId] | None = None
+    ) -> list[object]:
+        """Return advice for the planner on each problem of its proposal's issues, dependencies and paths.
+
+        With ``covered_repos``, the advice tells nothing of other repositories.
+        """
+        covered_repos = self.state.repositories if covered_repos is None else covered_repos
         verified = await self.verify_model_proposal(proposal, brief)
-        problems: list[object] = [*map(self._advise_on_problem, verified.problems)]
+        problems: list[object] = [self._advise_on_problem(problem, covered_repos) for problem in verified.problems]
         problems += advise_on_dependencies(verified.dependencies, self._plan, self._build_audience())
         if self._reads_code:  # The remarks reveal which files exist.
-            remarks = (await self._check_paths(proposal)).remarks
+            remarks = (await self._check_paths(proposal, covered_repos)).remarks
             problems += (remark for remark in remarks if remark not in self._remarks_already_made)
             # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
             self._remarks_already_made.update(remarks)
@@ -382,19 +416,19 @@ class SplitLookups(TextTrustChecker):
     async def _search_items(self, words: str) -> object:
         """Answer the search tool with the readable items that best match ``words``."""
         matches = (await self._rank_items(words))[: 3 * MAX_SEARCH_RESULTS]
-        return {"words": words, "items": await self._summarize_items(matches, MAX_SEARCH_RESULTS)}
+        return {"words": words, "items": [*(await self._summarize_items(matches, MAX_SEARCH_RESULTS)).values()]}
 
     async def _rank_items(self, words: str) -> list[IssueId]:
         if self._search_index is None:
             self._search_index = await self._context.run_in_thread(partial(_build_search_index, self._build_audience()))
         return [match for match, _ in self._search_index.search(count_terms(words)) if match != self._plan]
 
-    async def _summarize_items(self, items: Iterable[IssueId], max_rows: int) -> list[object]:
+    async def _summarize_items(self, items: Iterable[IssueId], max_rows: int) -> dict[IssueId, object]:
         """Describe the first of ``items`` that a planner may read, each with the start of its body."""
-        rows: list[object] = []
+        rows: dict[IssueId, object] = {}
         for item in items:
             if len(rows) < max_rows and (row := await self._describe_item(item)):
-                rows.append({**row, "body": to_plain_line(row["body"], MAX_BODY_CHARS)})
+                rows[item] = {**row, "body": to_plain_line(row["body"], MAX_BODY_CHARS)}
         return rows
 
     async def _look_up_item(self, name: str) -> object:
@@ -444,15 +478,19 @@ class SplitLookups(TextTrustChecker):
 
     async def _describe_destinations(self, _: str) -> dict[str, object]:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
+        rows = [*(await self._fetch_destinations()).values()]
+        return {**_list_destinations(rows), "skills": verify.list_roster_skills(self._build_audience())}
+
+    async def _fetch_destinations(self) -> dict[RepoId, tuple[str, str]]:
         await self._fetch_repository_details()
         audience = self._build_audience()
-        repos = self._rank_destinations()
-        rows = {
-            audience.render_repo_name(repo): to_plain_line(self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS)
-            for repo in repos[:MAX_LISTED_REPOSITORIES]
+        return {
+            repo: (
+                audience.render_repo_name(repo),
+                to_plain_line(self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS),
+            )
+            for repo in self._rank_destinations()
         }
-        more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
-        return {"repositories": rows, **more, "skills": verify.list_roster_skills(audience)}
 
     async def _fetch_repository_details(self) -> None:
         """Fetch the descriptions of the repositories in which issues may be filed, and which of them have
@@ -496,12 +534,14 @@ class SplitLookups(TextTrustChecker):
             self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
         return self._discussion or PlanComments()
 
-    def _advise_on_problem(self, problem: ProposalProblem) -> dict[str, str]:
+    def _advise_on_problem(self, problem: ProposalProblem, covered_repos: Container[RepoId]) -> dict[str, str]:
         audience = self._build_audience()
-        names = ", ".join(map(audience.render_repo_name, self._rank_destinations()[:MAX_LISTED_NAMES]))
+        destinations = [repo for repo in self._rank_destinations() if repo in covered_repos]
+        names = ", ".join(map(audience.render_repo_name, destinations[:MAX_LISTED_NAMES]))
         advice = _PLANNER_ADVICE[problem.flaw].format(repositories=names)
-        item = f" The item: {audience.render_short_name(problem.item)}." if problem.item else ""
-        return {"key": problem.key, "text": advice + item}
+        if problem.item and problem.item.repo in covered_repos:
+            advice += f" The item: {audience.render_short_name(problem.item)}."
+        return {"key": problem.key, "text": advice}
 
     def _rank_destinations(self) -> list[RepoId]:
         """List the repositories in which issues can be filed: the plan's own, those of its work, and then the

@@ -16,7 +16,7 @@ from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.jobs.rights import JobObstacle, find_job_obstacle
 from bot.record.draft import CrewFault
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.vocabulary import Duration, Instant, IssueId
+from bot.vocabulary import Duration, Instant, IssueId, Term
 
 CHECK_INTERVAL = Duration(5_000)
 MAX_SILENT_CHECKS = 12
@@ -49,17 +49,19 @@ class Lease:
         return self.job.item
 
 
-@dataclass(slots=True)
-class _Connection:
-    taker: Taker
-    absent_checks: int = 0
-
-
 @dataclass(frozen=True, slots=True)
 class _LastTry:
     version: str
     repeats: int
     ended_at: Instant
+
+
+@dataclass(slots=True)
+class _Connection:
+    taker: Taker
+    last_tries: dict[tuple[str, str], _LastTry]
+    """They end with the connection, since a person who starts a runner again may have mended what it lacked."""
+    absent_checks: int = 0
 
 
 class JobBoard:
@@ -72,8 +74,8 @@ class JobBoard:
         """Wakes the worker that calls :meth:`check`."""
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}
+        self._term: Term | None = None
         self._connections: dict[TakerKey, _Connection] = {}
-        self._last_tries: dict[tuple[tuple[str, str], TakerKey], _LastTry] = {}
 
     @property
     def takers(self) -> list[Taker]:
@@ -83,6 +85,12 @@ class JobBoard:
     @property
     def is_idle(self) -> bool:
         return not (self.posted or self.leases or self._connections)
+
+    def enter_term(self, term: Term) -> None:
+        """Forget the leases of an earlier term. Another leader may have given their jobs to other runners since."""
+        if term != self._term:
+            self._term = term
+            self.leases.clear()
 
     @contextmanager
     def post(self, posted: PostedJob[Any]) -> Iterator[None]:
@@ -103,17 +111,22 @@ class JobBoard:
         if not is_standing_back(view.state):
             jobs += (job for list_source in self.sources for job in list_source(view))
         keys = {job.key for job in jobs}
-        self._last_tries = {key: last for key, last in self._last_tries.items() if key[0] in keys}
+        for connection in self._connections.values():
+            connection.last_tries = {key: last for key, last in connection.last_tries.items() if key in keys}
         return jobs
 
     def connect(self, taker: Taker) -> None:
         was_idle = self.is_idle
-        self._connections[taker.key] = _Connection(taker)
+        self._connections[taker.key] = _Connection(taker, self._get_last_tries(taker))
         if was_idle:
             self.on_change()
 
     def disconnect(self, taker: Taker) -> None:
         self._connections.pop(taker.key, None)
+
+    def _get_last_tries(self, taker: Taker) -> dict[tuple[str, str], _LastTry]:
+        connection = self._connections.get(taker.key)
+        return connection.last_tries if connection else {}
 
     def find_lease(self, subject: str) -> Lease | None:
         return next((lease for lease in self.leases.values() if lease.job.subject == subject), None)
@@ -136,7 +149,7 @@ class JobBoard:
         owners = (other for other in self.takers if other.agent in job.owners)
         if taker.agent not in job.owners and any(find_job_obstacle(job, owner) is None for owner in owners):
             return False
-        last = self._last_tries.get((job.key, taker.key))
+        last = self._get_last_tries(taker).get(job.key)
         if last is None or (last.version != job.version and not job.is_retry):
             return True
         pause = job.pause or compute_backoff(MIN_PAUSE, last.repeats, MAX_PAUSE)
@@ -152,10 +165,10 @@ class JobBoard:
     def end_try(self, lease: Lease, now: Instant) -> None:
         """End ``lease`` for its runner. If the job is not done, that runner pauses before its next try."""
         self.remove_lease(lease)
-        key = lease.job.key, lease.taker.key
-        last = self._last_tries.get(key)
+        last_tries = self._get_last_tries(lease.taker)
+        last = last_tries.get(lease.job.key)
         repeats = last.repeats + 1 if last and last.version == lease.job.version else 0
-        self._last_tries[key] = _LastTry(lease.job.version, repeats, now)
+        last_tries[lease.job.key] = _LastTry(lease.job.version, repeats, now)
 
     def mark_lost(self, lease: Lease) -> None:
         """Take ``lease`` from a runner that is gone, so that its job goes to another."""
@@ -179,7 +192,9 @@ class JobBoard:
             if lease.silent_checks > MAX_SILENT_CHECKS:
                 self.mark_lost(lease)
         for posted in [*self.posted]:
-            posted.job = replace(posted.job, readiness=Readiness.READY)
+            posted.checks += 1
+            if posted.checks > 1:  # The first one may come at once.
+                posted.job = replace(posted.job, readiness=Readiness.READY)
             posted.idle_checks = posted.idle_checks + 1 if self.explain_wait(posted.job) else 0
             if posted.idle_checks > MAX_SILENT_CHECKS:
                 posted.end(CrewFault.AGENT_STOPPED if posted.agent else CrewFault.NO_RUNNER)

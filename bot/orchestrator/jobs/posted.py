@@ -4,8 +4,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
+from bot.frozen import replace
 from bot.orchestrator.jobs.job import Job
 from bot.record.draft import CrewFault
+from bot.vocabulary import RepoId
 
 Result = TypeVar("Result")
 
@@ -25,6 +27,7 @@ class PostedJob(Generic[Result]):
 
     job: Job
     order: object
+    """The newest order, or a function that builds it for a runner that covers the given repositories."""
     result_type: type[Result]
     on_change: Callable[[], None]
     """Is called when the job is taken, has a result, or has ended."""
@@ -37,12 +40,21 @@ class PostedJob(Generic[Result]):
     """Is set when the job has ended. If its runner had done all that it was to do, ``result`` still counts."""
     agent: str = ""
     """The agent that has taken the job last."""
+    covered_repos: frozenset[RepoId] = frozenset()
+    """The repositories of the runner that has taken it last."""
     lost_runners: int = 0
+    checks: int = 0
     idle_checks: int = 0
     """For how many checks in a row no runner was there for it."""
 
+    def build_order(self) -> object:
+        """Return the newest order, for the runner that has taken the job last."""
+        return self.order(self.covered_repos) if callable(self.order) else self.order
+
     def give_order(self, order: object) -> None:
         """Let the runner go on with ``order``. A runner that takes over begins with it."""
+        # The order may repeat what the runner has answered, so the one that takes over must cover as much.
+        self.job = replace(self.job, repos=self.job.repos | self.covered_repos)
         self.order = order
         self.order_number += 1
         self.result = None

@@ -22,15 +22,20 @@ def is_own_job(job: Job, taker: Taker) -> bool:
     return taker.agent in job.owners and (taker.is_operators or not job.needs_grant)
 
 
-def find_job_obstacle(job: Job, taker: Taker) -> JobObstacle | None:
-    """Return why ``taker`` may not take ``job``, or None if it may."""
+def find_missing_right(job: Job, taker: Taker) -> JobObstacle | None:
+    """Return what the token of ``taker`` lacks for ``job``. The operator can take that away while the job runs."""
     is_own = is_own_job(job, taker)
-    if not _is_there_for(job, taker):
-        return JobObstacle.NO_RUNNER
     if not (is_own or taker.takes_all_jobs):
         return JobObstacle.NOT_GRANTED
-    if not (job.own_repos if is_own else job.repos) <= taker.works:
-        return JobObstacle.REPOSITORIES
+    return None if (job.own_repos if is_own else job.repos) <= taker.works else JobObstacle.REPOSITORIES
+
+
+def find_job_obstacle(job: Job, taker: Taker) -> JobObstacle | None:
+    """Return why ``taker`` may not take ``job``, or None if it may."""
+    if not _is_there_for(job, taker):
+        return JobObstacle.NO_RUNNER
+    if missing_right := find_missing_right(job, taker):
+        return missing_right
     has_wrapper = taker.reviewer.has_wrapper if job.is_review and taker.reviewer else taker.has_wrapper
     if not (has_wrapper or all(_may_run_unwrapped(origin, job, taker) for origin in job.code)):
         return JobObstacle.WRAPPER

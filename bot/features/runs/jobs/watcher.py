@@ -16,6 +16,7 @@ def restore_leases(board: JobBoard, state: State) -> None:
 
     The review of a plan goes on. Any other agent worked for a posted job, which has ended with that leader.
     """
+    board.enter_term(state.term)
     for booking in list_job_bookings(state):
         token = booking.use.name
         if token in board.leases:
@@ -24,7 +25,7 @@ def restore_leases(board: JobBoard, state: State) -> None:
         agent = booking.taker or booking.use.profile
         taker = Taker(agent=agent, runner="", profile=agent, kinds=frozenset(), works=frozenset())
         if plan is not None and plan in state.items:
-            job = Job(kind=PLAN_REVIEW_KIND, subject=str(get_issue_ref(state, plan)), item=plan)
+            job = Job(kind=PLAN_REVIEW_KIND, subject=str(get_issue_ref(state, plan)), item=plan, owners=(agent,))
             board.add_lease(Lease(token, job, taker))
         else:
             board.add_lease(Lease(token, Job(kind="", subject=token), taker, is_lost=True))

@@ -106,7 +106,7 @@ class ReleasedJobHandlers:
             return types.TakeReadingResult()
         taker = await _describe_taker(caller, posted.job.owners[0])
         taker = replace(taker, limits=convert_limits_to_settings(params.limits), only=frozenset([params.name]))
-        leased = await self._jobs.lease_job(caller, posted.job, taker, self._jobs.calls.salt().hex()[:16])
+        leased = await self._jobs.lease_job(caller, posted.job, taker, self._jobs.calls.salt().hex()[-16:])
         if leased is None:
             return types.TakeReadingResult(fault=posted.failure.fault if posted.failure else None)
         order = from_plain(PlanningOrder, leased.order.content)
@@ -126,7 +126,7 @@ class ReleasedJobHandlers:
         )
         may_go_on = (await self._jobs.report_job(caller, report)).may_go_on
         lease = self._jobs.find_lease(caller, params.token)
-        order = lease.posted.order if may_go_on and lease and lease.posted else None
+        order = lease.posted.build_order() if may_go_on and lease and lease.posted else None
         return types.ReportReadingResult(order.step if isinstance(order, PlanningOrder) else None)
 
     async def _take_plan_review(self, caller: Caller, params: types.TakePlanReview) -> types.PlanReviewOffer:

@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.features.drafts.table import DraftStage
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
-from bot.features.split.by_agent.steps import PlanningSteps
+from bot.features.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
 from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -30,6 +30,8 @@ from bot.text.plain import to_plain_line
 from bot.vocabulary import DraftId, RepoId, Visibility
 
 _CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
+_PromptRenderer = Callable[[Proposal | None, str, CoveredRepos], str]
+"""Renders the prompt with the last proposal and its correction."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -53,11 +55,14 @@ class AgentPlanning:
         wanted = material.list_wanted_repositories(self.brief, self._audience)
         repos = self.lookups.code_tools.admit_checkouts(wanted)
         reading = await self._build_reading(repos)
-        surroundings = {
-            "open_lines": await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience)),
-            "checkouts": self._describe_checkouts(reading),
-            **await self.lookups.describe_surroundings(self.brief, repos),
-        }
+        open_lines = await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience))
+        surroundings = await self.lookups.describe_surroundings(self.brief, repos)
+
+        def render_prompt(last: Proposal | None, correction: str, covered: CoveredRepos) -> str:
+            brief = replace(self.brief, work=tuple(work for work in self.brief.work if work.item.repo in covered))
+            data = {"open_lines": open_lines, "checkouts": self._describe_checkouts(reading, covered)}
+            return prompt.render_agent_prompt(brief, data | surroundings.describe(covered), last, correction)
+
         await self.log_step(DraftStage.AGENT_WAITING, self.profile)
         on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
         job = Job(
@@ -70,9 +75,9 @@ class AgentPlanning:
             is_personal=True,
             readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
         )
-        steps = PlanningSteps(job, reading, self.context, on_taken)
+        steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken)
         with steps.post():
-            proposal, result = await self._ask_and_correct(steps, surroundings)
+            proposal, result = await self._ask_and_correct(steps, render_prompt)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
         if not all(map(self._may_readers_see, repos)):
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
@@ -87,15 +92,20 @@ class AgentPlanning:
     async def _build_reading(self, repos: Sequence[RepoId]) -> ReadingJob:
         state = self.context.state
         plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
-        shareable = filter(self._may_readers_see, state.repositories)
         return ReadingJob(
             name=self.draft,
             profile=self.profile,
             item=str(get_issue_ref(state, self.brief.target)),
             checkouts=material.name_checkouts(repos, state),
             files=(plan_file, *await self._fetch_neighbours()),
-            shareable_repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in shareable),
+            shareable_repositories=(),
         )
+
+    def _limit_reading(self, reading: ReadingJob, covered: CoveredRepos) -> ReadingJob:
+        repositories = self.context.state.repositories
+        shareable = filter(self._may_readers_see, sorted(covered))
+        names = tuple(str(repositories[repo].snapshot.name) for repo in shareable)
+        return replace(reading, shareable_repositories=names)
 
     async def _fetch_neighbours(self) -> list[InputFile]:
         source = material.find_source_file(self.brief.target, self._audience)
@@ -109,37 +119,37 @@ class AgentPlanning:
         self.lookups.code_tools.seen_texts[source.repo] += (file.text for file in files)
         return files
 
-    def _describe_checkouts(self, job: ReadingJob) -> list[Mapping[str, object]]:
+    def _describe_checkouts(self, job: ReadingJob, covered: CoveredRepos) -> list[Mapping[str, object]]:
         return [
             {
                 "repository": self._audience.render_repo_name(RepoId(checkout.id)),
                 "folder": checkout.folder,
-                **self.lookups.code_tools.build_privacy_warning(RepoId(checkout.id)),
+                **self.lookups.code_tools.build_privacy_warning(RepoId(checkout.id), covered),
             }
             for checkout in job.checkouts
         ]
 
     async def _ask_and_correct(
-        self, steps: PlanningSteps, surroundings: Mapping[str, object]
+        self, steps: PlanningSteps, render_prompt: _PromptRenderer
     ) -> tuple[Proposal | None, ReadingResult]:
         """Return the agent's last readable proposal, if there is one, and the result of its last run."""
         earlier = self.brief.wish.earlier if self.brief.wish else None
-        first, result = await self._ask(steps, surroundings, earlier, "")
+        first, result = await self._ask(steps, render_prompt, earlier, "")
         if result.fault in _CORRECTABLE_FAULTS:
             correction = prompt.render_repair_request(result.answer, result.detail)
-        elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief)):
+        elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief, steps.covered_repos)):
             correction = prompt.render_revision_request(problems)
         else:
             return first, result
         await self.log_step(DraftStage.AGENT_CORRECTING, self.profile)
-        second, result = await self._ask(steps, surroundings, first or earlier, correction)
+        second, result = await self._ask(steps, render_prompt, first or earlier, correction)
         return second or first, result
 
     async def _ask(
-        self, steps: PlanningSteps, surroundings: Mapping[str, object], last: Proposal | None, correction: str
+        self, steps: PlanningSteps, render_prompt: _PromptRenderer, last: Proposal | None, correction: str
     ) -> tuple[Proposal | None, ReadingResult]:
         """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
-        result = await steps.order_step(prompt=prompt.render_agent_prompt(self.brief, surroundings, last, correction))
+        result = await steps.ask_agent(partial(render_prompt, last, correction))
         if result.fault:
             return None, result
         try:
@@ -147,8 +157,8 @@ class AgentPlanning:
         except MalformedJson as error:
             return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
         if self._may_reach_other_readers(proposal):
-            texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal))
-            search = await steps.order_step(texts=tuple(sorted(texts)))
+            texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal, steps.covered_repos))
+            search = await steps.find_quotes(tuple(sorted(texts)))
             if search.fault:
                 return None, search
             self.lookups.code_tools.record_quotes(search.quotes)

@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from functools import cache, partial
 
 from bot.crews.brief import Brief
@@ -179,10 +179,12 @@ class CodeTools:
         }
         return await tools[lookup](checkout, question)
 
-    def build_privacy_warning(self, repo: RepoId) -> ToolAnswer:
+    def build_privacy_warning(self, repo: RepoId, covered_repos: Container[RepoId] | None = None) -> ToolAnswer:
         """Return the part of an answer that tells the planner in which repositories it must not quote ``repo``."""
         audience = self._audience()
         destinations = list_destination_repos(self._plan, audience)
+        if covered_repos is not None:
+            destinations = [destination for destination in destinations if destination in covered_repos]
         forbidden_repos = [
             destination for destination in destinations if not may_show_code(audience.state, repo, destination)
         ]

@@ -10,6 +10,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.runs.jobs import arguments as types
 from bot.features.runs.jobs.booking import JobUseCalled
 from bot.features.runs.jobs.watcher import restore_leases
+from bot.features.runs.limits import build_budget
 from bot.features.runs.reviews.rules import is_worth_logging
 from bot.features.runs.service.jobs.kind import JobKind, build_view
 from bot.features.runs.service.jobs.posted import PostedJobs
@@ -17,13 +18,14 @@ from bot.features.runs.service.jobs.table import JOB_KINDS
 from bot.features.runs.service.jobs.takers import build_taker_caller, describe_takers, renew_offers
 from bot.features.runs.service.runner_calls import RunnerCalls
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost
+from bot.frozen import replace
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, Readiness, Taker
-from bot.orchestrator.jobs.rights import find_job_obstacle, is_own_job
+from bot.orchestrator.jobs.rights import find_job_obstacle, find_missing_right, is_own_job
 from bot.record.draft import CrewFault
 from bot.record.plain import from_plain, to_plain
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, find_job_booking
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ProfilePause, find_job_booking
 
 Kind = TypeVar("Kind", bound=JobKind[Any])
 
@@ -55,7 +57,7 @@ class JobService:
         for job in jobs:
             for taker in takers:
                 with suppress(Outage):  # The runner asks again, and other jobs need not wait.
-                    if leased := await self.lease_job(caller, job, taker, self.calls.salt().hex()[:16]):
+                    if leased := await self.lease_job(caller, job, taker, self.calls.salt().hex()[-16:]):
                         return types.TakeResult(leased)
         known_jobs = (job for job in jobs if _may_know_of(caller, job, takers))
         return types.TakeResult(waiting=tuple(self._describe_wait(job, takers) for job in known_jobs))
@@ -72,8 +74,10 @@ class JobService:
             is_operators = caller.grant == OPERATOR_GRANT
             return taker.runner == request.runner and taker.is_operators == is_operators and _acts_for(caller, taker)
 
-        for taker in filter(is_this_runner, board.takers):
-            board.disconnect(taker)
+        offered = {taker.key for taker in takers}
+        for taker in board.takers:
+            if is_this_runner(taker) and taker.key not in offered:
+                board.disconnect(taker)
         for taker in takers:
             board.connect(taker)
         for lease in board.leases.values():
@@ -141,24 +145,32 @@ class JobService:
         """Record a job's use and result, and tell its runner what to do. A report without the lease is refused."""
         if (lease := self.find_lease(caller, report.lease)) is None:
             return types.ReportResult()
+        agent = await build_taker_caller(caller, lease.taker.agent)
+        takes_all_jobs = agent.for_terminal or caller.grant.takes_all_jobs
+        if find_missing_right(lease.job, replace(lease.taker, works=agent.works, takes_all_jobs=takes_all_jobs)):
+            self.board.mark_lost(lease)
+        if lease.is_lost:
+            return types.ReportResult()
         lease.silent_checks = 0
         kind = self._get_kind(lease)
-        agent = await build_taker_caller(caller, lease.taker.agent)
         is_recorded = False
         if report.result is not None and report.order_number == _get_order_number(lease):
             await self._record_use(caller, report, has_ended=False)  # The result may end the job.
             is_recorded = await kind.record_result(agent, lease, self._read_result(lease, report.result))
         await self._record_use(caller, report, has_ended=report.is_last)
         posted = lease.posted
+        is_paused = _is_agent_paused(caller, lease)
+        if posted and is_paused:
+            posted.end(CrewFault.AGENT_PAUSED)
         if report.is_last:
             self.board.end_try(lease, caller.ports.now())
             if posted:
                 posted.end(CrewFault.AGENT_FAILED if report.fault else CrewFault.AGENT_STOPPED, report.fault)
-        if report.is_last or not kind.is_wanted(agent, lease):
+        if report.is_last or is_paused or not kind.is_wanted(agent, lease):
             return types.ReportResult(is_recorded=is_recorded)
         order = None
         if posted and posted.order_number != report.order_number:
-            order = types.JobOrder(posted.order_number, to_plain(posted.order))
+            order = types.JobOrder(posted.order_number, to_plain(posted.build_order()))
         return types.ReportResult(may_go_on=True, is_recorded=is_recorded, order=order)
 
     async def _record_use(self, caller: Caller, report: types.ReportJob, *, has_ended: bool) -> None:
@@ -183,6 +195,13 @@ class JobService:
 
 def _get_order_number(lease: Lease) -> int:
     return lease.posted.order_number if lease.posted else 1
+
+
+def _is_agent_paused(caller: Caller, lease: Lease) -> bool:
+    """Return whether ``lease`` has an agent, and a person has paused its profile or that of its runner."""
+    booking = find_job_booking(lease.token, caller.state)
+    profiles = (booking.use.profile, lease.taker.agent) if booking else ()
+    return any(build_budget(profile, caller.state, caller.ports.now()).pause == ProfilePause() for profile in profiles)
 
 
 def _acts_for(caller: Caller, taker: Taker) -> bool:

@@ -63,7 +63,8 @@ class PlanReviewJobs(JobKind[ModelReview]):
                 )
 
     async def build_order(self, caller: Caller, lease: Lease) -> PlanReviewJob | None:
-        if lease.item.repo not in caller.sees or _is_paused_by_person(caller, caller.holder.agent):
+        pause = build_budget(caller.holder.agent, caller.state, caller.ports.now()).pause
+        if lease.item.repo not in caller.sees or pause == ProfilePause():
             return None
         if find_job_booking(lease.token, caller.state) is None:
             await self._begin_review(caller, lease)
@@ -109,14 +110,9 @@ class PlanReviewJobs(JobKind[ModelReview]):
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
         state = caller.state
-        booking = find_job_booking(lease.token, state)
-        if booking is None or any(_is_paused_by_person(caller, name) for name in (booking.use.profile, booking.taker)):
+        if find_job_booking(lease.token, state) is None:
             return False
         return has_state(lease.item, ItemState.OPEN, state) and bool(completion.list_open_heads(lease.item, state))
-
-
-def _is_paused_by_person(caller: Caller, profile: str) -> bool:
-    return build_budget(profile, caller.state, caller.ports.now()).pause == ProfilePause()
 
 
 def _find_readiness(plan: IssueId, heads: PullHeads, view: JobView) -> Readiness | None:

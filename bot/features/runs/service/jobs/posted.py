@@ -27,8 +27,9 @@ class PostedJobs(JobKind[Any]):
                 posted.end(CrewFault.AGENT_PAUSED if obstacle is TurnCause.PAUSED else CrewFault.AGENT_LIMIT)
                 return None
         posted.agent = taker.agent
+        posted.covered_repos = frozenset(caller.state.repositories) if taker.is_operators else taker.works
         posted.on_change()
-        return posted.order
+        return posted.build_order()
 
     async def record_result(self, caller: Caller, lease: Lease, result: Any) -> bool:
         if lease.posted is None or not self.is_wanted(caller, lease):

@@ -1,10 +1,12 @@
 """Describes the profiles with which a runner asks for jobs, and keeps the stored offers in step with them."""
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
+from bot.errors import UserMistake
 from bot.features.runs.jobs.arguments import MACHINE_PROFILE, OfferedProfile, TakeJob
 from bot.features.runs.merge_test_facts import MergeTestOfferCalled
 from bot.features.runs.service.agent_callers import build_agent_caller, validate_profile_name
@@ -13,20 +15,19 @@ from bot.features.runs.service.units import convert_limits_to_settings
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Taker, TakerReviewer
 from bot.record.merge_tests import MergeTestOffer
-from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 
 
 async def describe_takers(caller: Caller, request: TakeJob) -> list[Taker]:
-    """Describe the usable profiles of ``request``. One that the bot does not know may have run for another bot."""
+    """Describe the usable profiles of ``request``."""
     profiles = [profile for profile in request.profiles if not profile.fault]
-    if caller.grant == OPERATOR_GRANT:
-        profiles = [
-            row for row in profiles if row.name == MACHINE_PROFILE or find_agent_by_name(row.name, caller.state)
-        ]
-    else:
-        profiles = profiles[:1]
-    return [await _describe_taker(caller, request, profile) for profile in profiles]
+    if caller.grant != OPERATOR_GRANT:
+        return [await _describe_taker(caller, request, profile) for profile in profiles[:1]]
+    takers = []
+    for profile in profiles:
+        with suppress(UserMistake):  # It may have run for another bot, or its agent may not be confirmed yet.
+            takers.append(await _describe_taker(caller, request, profile))
+    return takers
 
 
 async def build_taker_caller(caller: Caller, profile: str) -> Caller:
