@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from bot.cli.plans.drafting import send_to_running_bot
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.attempts import get_profile_account
@@ -93,13 +94,13 @@ class Planner:
 
 
 @asynccontextmanager
-async def open_planner(folder, text=PLAN_TEXT):
+async def open_planner(folder, text=PLAN_TEXT, variant=Variant()):
     """Yield a planner for a plan in the private ``api``. ``web`` is public, and the code of ``vault`` is not shared."""
     story = shop("api", "web", "vault", "hidden", policy={"trust": [["shop/api", "shop/web", "shop/vault"]]})
     api, web, *others = story.ecosystem.repositories
     repositories = (api, replace(web, visibility=Visibility.PUBLIC), *others)
     story = replace(story, ecosystem=replace(story.ecosystem, repositories=repositories))
-    async with open_machine(folder, story) as machine:
+    async with open_machine(folder, story, variant) as machine:
         if text:
             machine.lab.open("api", "Gift cards", text)
         yield Planner(machine)

@@ -12,6 +12,7 @@ from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import TOGETHER
+from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
@@ -180,12 +181,12 @@ class PinnedPlan:
 
 @asynccontextmanager
 async def open_pinned_plan(
-    tmp_path, kit_class, *, together=True, policy=CODE_SHARING_POLICY, **story_options
+    tmp_path, kit_class, *, together=True, policy=CODE_SHARING_POLICY, variant=Variant(), **story_options
 ) -> AsyncIterator[PinnedPlan]:
     story = shop("api", "web", policy={**policy, "merge": True, "master_issues": [PLAN]}, **story_options)
     (tmp_path / "clones").mkdir()
     with kit_class(tmp_path / "kit") as kit:
-        async with open_machine(tmp_path / "lab", story) as machine:
+        async with open_machine(tmp_path / "lab", story, variant) as machine:
             lab = machine.lab
             lab.person.merges = False
             plan = PinnedPlan(machine, kit, tmp_path / "clones")
