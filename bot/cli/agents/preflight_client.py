@@ -3,8 +3,8 @@
 import asyncio
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
-from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
 from bot.config.normalization import normalize_environment
@@ -16,6 +16,9 @@ from bot.features.preflight.report import BaseTest, Preflight, PreflightFinding,
 from bot.messaging.jsonrpc import Nothing
 from bot.system.event_loop import new_event_loop
 from bot.system.tasks import cancel_and_wait
+
+if TYPE_CHECKING:
+    from bot.cli.agents.local_jobs import LocalJobs
 
 POLL_INTERVAL_SECONDS = 0.5
 
@@ -46,6 +49,8 @@ class PreflightClient:
             return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "ecos", str(error)),))
 
     async def _check_here(self, request: PreflightRequest) -> Preflight:
+        from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415 the runner takes long to import
+
         settings = normalize_environment(merge_settings_file(self._environment))
         kinds = (PREFLIGHT_KIND, BASE_TEST_KIND) if request.test_bases else (PREFLIGHT_KIND,)
         jobs = LocalJobs(settings, lambda _: None, machine_kinds=kinds)
@@ -74,7 +79,7 @@ class PreflightClient:
             return ()
 
 
-async def _stop_jobs(jobs: LocalJobs, task: asyncio.Task[None]) -> None:
+async def _stop_jobs(jobs: "LocalJobs", task: asyncio.Task[None]) -> None:
     await cancel_and_wait(task)
     await jobs.loop.sign_off()
     await jobs.bot.aclose()
