@@ -17,6 +17,7 @@ from bot.features.preflight.report import (
     SearchRequest,
 )
 from bot.features.preflight.reported import MAX_ROWS, MAX_TEXT_CHARS, limit_size, select_rows
+from bot.features.runs.arguments import Next
 from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
@@ -69,6 +70,27 @@ def test_long_texts_and_lists_are_cut():
     result = limit_size(SearchResult(CommandLines(test=("make",) * 5_000), note="n" * 100_000))
 
     assert (len(result.lines.test), len(result.note)) == (MAX_ROWS, MAX_TEXT_CHARS)
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_connected_agent_is_asked_about_its_machine_and_its_base_only_with_the_grant():
+    harness = RunHarness()
+    ungranted = replace(GRANTED, takes_all_jobs=False)
+    harness.run(harness.request(ungranted, Next("kilo", "far", slot=9)))
+    take_job(harness, ungranted)
+    assert [agent.profile for agent in check(harness).agents] == ["ada"]
+    assert take_job(harness, ungranted) is None
+    do_job(harness, MachineReport())
+
+    checking = harness.start_call("terminal", PreflightRequest(harness.plan))
+    harness.wait(1_000)
+    do_job(harness, replace(REPORT, findings=(PreflightFinding(Problem.NO_PUSH, NAME, "no" * 50_000),)))
+    preflight = harness.wait_for_result(checking)
+
+    assert [(test.profile, test.is_running) for test in preflight.base_tests] == [("ada", True)]
+    assert len(preflight.findings[-1].detail) == MAX_TEXT_CHARS
+    assert take_job(harness, ungranted) is None
 
 
 @pytest.mark.slow
