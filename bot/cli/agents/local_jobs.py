@@ -11,7 +11,6 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.features.runs.jobs.arguments import TakeJob, WaitingJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
@@ -95,16 +94,3 @@ class LocalJobs:
 
         asyncio.run(run_until_idle())
         return self.loop.waiting
-
-
-@asynccontextmanager
-async def open_reading_parts(
-    environment: Mapping[str, str], profile_name: str, tell: Callable[[str], None]
-) -> AsyncIterator["RunnerParts"]:
-    """Yield what a job of a profile's agent needs. Raises Misconfigured if that agent could not start, and Outage."""
-    jobs = LocalJobs(environment, tell)
-    try:
-        async with aclosing(jobs.bot), jobs.profiles.open_chosen(profile_name) as parts:
-            yield parts
-    except OSError as error:
-        raise Misconfigured(f"{jobs.profiles.folder.root} cannot be used: {error.strerror or error}") from None

@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from contextlib import aclosing
 from functools import partial
 
-from bot.cli.agents.local_jobs import LocalJobs, open_reading_parts
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
@@ -18,11 +18,12 @@ _tell = partial(print_safe_text, err=True)
 def check_planning_agent(environment: Mapping[str, str], profile: str) -> None:
     """Raise Misconfigured or Outage if the agent of ``profile`` could not start."""
 
-    async def open_and_close() -> None:
-        async with open_reading_parts(environment, profile, _tell):
-            pass
+    async def check_profile() -> None:
+        jobs = LocalJobs(environment, _tell)
+        async with aclosing(jobs.bot):
+            await jobs.profiles.check_chosen(profile)
 
-    asyncio.run(open_and_close())
+    asyncio.run(check_profile())
 
 
 def run_planning_agent(

@@ -90,11 +90,12 @@ class LocalProfiles:
         async with self.open_runner_parts(self._offered[profile]) as parts:
             yield replace(parts, report=lambda event: self.tell(event.detail))
 
-    @asynccontextmanager
-    async def open_chosen(self, name: str) -> AsyncIterator["RunnerParts"]:
+    async def check_chosen(self, name: str) -> None:
         """Prepare the profile ``name`` for a job of its agent. Raises Misconfigured if that agent could not start."""
-        profile = self._offered[name] = load_local_profile(name, self.folder, self.environment)
-        async with self.open_parts(name) as parts:
-            replace(parts, profile=profile.without_steps()).check_programs()
+        try:
+            profile = load_local_profile(name, self.folder, self.environment)
+            async with self.open_runner_parts(profile.without_steps()) as parts:
+                parts.check_programs()
             await self._enroll(profile)
-            yield parts
+        except OSError as error:
+            raise Misconfigured(f"{self.folder.root} cannot be used: {error.strerror or error}") from None

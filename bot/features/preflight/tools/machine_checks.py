@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from itertools import count
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -44,6 +45,7 @@ class MachineChecks:
         self._calls = calls
         self._board = calls.ports.job_board
         self._base_tests = base_tests
+        self._numbers = count(1)
         self._checks: dict[tuple[str, tuple[str, ...], bool], _Check] = {}
 
     async def check_machines(self, caller: Caller, order: MachineOrder) -> Preflight:
@@ -101,7 +103,7 @@ class MachineChecks:
         return self.wake_runner is not None or self._board.explain_wait(check.job) is None
 
     def _post_check(self, owner: str, order: MachineOrder, repos: Mapping[str, RepoId]) -> _Check:
-        check = _Check(_build_job(f"preflight {self._calls.salt().hex()[:8]}", owner, repos), self._calls.ports.now())
+        check = _Check(_build_job(f"preflight {next(self._numbers)}", owner, repos), self._calls.ports.now())
 
         def record_report(reported: MachineReport, taker: Taker) -> None:
             report = check.report = select_rows(reported, order, None if taker.is_operators else taker.agent)

@@ -21,7 +21,9 @@ def resolve_repository(name: str, state: State) -> RepositorySnapshot:
     """Return the repository called ``OWNER/REPO``. Raises UserMistake if the bot knows none."""
     owner, _, repo = name.partition("/")
     if (repository := state.resolve_repository_name(RepoName(owner, repo))) is None:
-        raise UserMistake(f"ecos does not follow {quote_for_error(name)}: `ecos status` lists its repositories")
+        raise UserMistake(
+            f"ecos does not follow {quote_for_error(name)}: check the name, or add it to the repositories of ecos"
+        )
     return repository.snapshot
 
 
