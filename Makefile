@@ -24,7 +24,7 @@ help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo 'PYTHON=python3.12 make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
 
-setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-crew (the tests call it themselves)
+setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-crew (the tests make what they need themselves)
 
 demo: chosen-python $(VENV)/.demo ## try ecos on a simulated GitHub; it installs only what ecos needs to run
 	@$(BIN)/ecos demo

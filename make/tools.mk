@@ -139,7 +139,7 @@ bench-peers: setup redis ## install what the benchmarks compare ecos with (needs
 
 # GitHub's own descriptions and recorded webhooks, as its Octokit team publishes them (MIT).
 conformance-data: $(CONFORMANCE)/openapi.json.gz $(CONFORMANCE)/webhook-examples.json.gz ## fetch GitHub's API description and recorded webhooks (needs npm)
-	@echo 'Now: ECOS_CONFORMANCE_DATA=$(CURDIR)/.conformance make test'
+	@echo 'Now: ECOS_CONFORMANCE_DATA=$(CURDIR)/.conformance make test test-slow'
 
 $(CONFORMANCE)/openapi.json.gz: PACKAGE := @octokit/openapi@23.0.2 generated/api.github.com.json
 $(CONFORMANCE)/webhook-examples.json.gz: PACKAGE := @octokit/webhooks-examples@7.6.1 api.github.com/index.json

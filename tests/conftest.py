@@ -50,8 +50,8 @@ LONG = os.environ.get("ECOS_LONG") == "1"
 SEED = os.environ.get("SEED") or os.environ.setdefault("DRAWN_SEED", str(secrets.randbelow(10**6)))
 _TEST_NUMBERS = count()
 
-# A slow machine is not a wrong program: no deadlines. `make test` draws the same examples each time, so that a change
-# fails for what it changed; `make test-long` draws many new ones from SEED.
+# A slow machine is not a wrong program: no deadlines. The quick and slow tests draw the same examples each time, so
+# that a change fails for what it changed; `make test-long` draws many new ones from SEED.
 settings.register_profile(
     "short", deadline=None, derandomize=True, max_examples=16, suppress_health_check=[HealthCheck.too_slow]
 )

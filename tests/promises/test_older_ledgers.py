@@ -36,7 +36,7 @@ POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d
 
 
 def marked(names: Iterable[str]) -> list[object]:
-    """Each takes a second or more, so only one ledger of the first release is a quick test."""
+    """Each takes a second or more, so only one ledger of the first release is not long."""
     return [pytest.param(name, marks=[pytest.mark.long] * (name != "8268549-ecosystem")) for name in names]
 
 
