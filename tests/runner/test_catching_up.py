@@ -88,6 +88,7 @@ async def test_push_waits_until_the_bot_has_caught_up_and_is_skipped_if_the_issu
     assert night.is_pushed() is not closes
 
 
+@pytest.mark.guard
 async def test_an_issue_closed_during_a_long_push_gets_no_pull_request(machine, night, monkeypatch):
     monkeypatch.setattr(judge, "LONG_PUSH_SECONDS", -1)
     night.begin_after(Workspace, "publish")

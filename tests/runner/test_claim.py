@@ -11,6 +11,7 @@ from bot.errors import Outage
 from bot.features.runs.arguments import BeatResult, EndResult, PushedWork, RunnerJob
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import claim as claim_module
 from bot.runner.attempt.claim import AttemptClaim
@@ -27,7 +28,8 @@ class ClaimHarness:
     """Makes claims whose bot gives the ``answers`` in turn."""
 
     def __init__(self, folder):
-        (folder / "issues").mkdir()
+        for name in ("issues", "logs"):
+            (folder / name).mkdir()
         self.answers = []
         self.requests = []
         self.events = []
@@ -183,3 +185,14 @@ async def test_push_is_announced_to_a_bot_that_takes_that_and_once_begun_is_not_
     (beat,) = harness.requests
     assert (beat.pushing, beat.passed, beat.broke_off) == (push if takes_pushes else (None, None, False))
     assert not claim.stopped.done()
+
+
+async def test_token_that_reached_the_log_is_masked_in_the_transcript(harness):
+    harness.answers += True, True
+    transcript = harness.claim(takes_transcript=True).transcript
+    with transcript.follow_log():
+        add_to_log(harness.parts.folder.get_issue_files(ITEM).log, f"pushed with {USERS_TOKEN}")
+
+    await transcript.send_rest(timeout_seconds=600)
+
+    assert "pushed with ***" in harness.requests[-1].text

@@ -68,7 +68,6 @@ async def test_a_careless_agent_leaves_no_secret_in_ledger_logs_or_comments(tmp_
     assert "madeup" not in shown
 
 
-@pytest.mark.slow
 @pytest.mark.anyio
 async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_path: Path) -> None:
     values = [f"{LONG}{number}" for number in range(6)]

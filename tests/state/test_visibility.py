@@ -1,10 +1,18 @@
 """Whether the items and the code of one repository may be shown to the readers of another."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
-from bot.state.visibility import may_link_items, may_name_repository, may_readers_know, may_show_code
+from bot.state.visibility import (
+    find_replies_naming_hidden_repos,
+    may_link_items,
+    may_name_repository,
+    may_readers_know,
+    may_show_code,
+)
 from bot.vocabulary import RepoId, RepoName, UserId, Visibility
 from tests.state.harness import (
     API,
@@ -113,3 +121,10 @@ def test_item_links_only_to_what_its_readers_may_know_and_only_where_ecos_is_ins
     assert may_link_items(build_state(), ISSUE, DOCS_ISSUE)
     assert not may_link_items(build_state(), ISSUE, WEB_ISSUE)
     assert not may_link_items(change_repository(build_state(), API, installation=None), ISSUE, DOCS_ISSUE)
+
+
+def test_reply_is_withdrawn_once_any_repository_that_it_names_is_hidden():
+    state = build_state()
+    replies = SimpleNamespace(comment=1, names=(API, DOCS)), SimpleNamespace(comment=2, names=(DOCS, WEB))
+    state.posted_replies = state.posted_replies.set(ISSUE, replies)
+    assert find_replies_naming_hidden_repos(ISSUE, state) == (2,)

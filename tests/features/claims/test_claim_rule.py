@@ -116,3 +116,9 @@ def test_instances_of_an_agent_together_claim_no_more_than_its_capacity(capacity
 def test_agent_files_a_limited_number_of_issues_in_a_day(filed, refusal):
     state = build_state((FILING_TIMES, "coder", (NOW,) * filed))
     assert find_refusal(WorkCalled(ISSUE, WorkCallVerb.FILE, HOLDER), state) == refusal
+
+
+@pytest.mark.parametrize("may_be_posted", [True, False])
+def test_note_of_done_is_kept_for_github_only_if_it_may_be_posted(may_be_posted):
+    done = WorkCalled(ISSUE, WorkCallVerb.DONE, HOLDER, 10, text="note", posted=may_be_posted)
+    assert CLAIMS.of(decide(done, build_state(CLAIMED)))[ISSUE].how == ("note" if may_be_posted else None)

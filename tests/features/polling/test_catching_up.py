@@ -112,6 +112,7 @@ def test_runner_may_not_push_after_a_sleep_until_the_plan_is_polled_again():
     assert (answer.stale, answer.stop) == ("", AgentAttemptEnding.STOPPED)
 
 
+@pytest.mark.guard
 def test_heartbeat_of_an_older_runner_version_waits_until_its_issue_is_polled_again():
     laptop = Laptop()
     job = laptop.job()

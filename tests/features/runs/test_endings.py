@@ -74,6 +74,7 @@ def test_unfinished_repair_leaves_the_request_open_for_the_next_repair(
     assert harness.listing().runs[0].needs is None
 
 
+@pytest.mark.guard
 def test_run_waits_for_a_person_after_two_unfinished_repairs() -> None:
     harness = RunHarness()
     request_repair(harness, "repair-requested")

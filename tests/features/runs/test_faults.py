@@ -13,16 +13,17 @@ def count_attempts(harness):
     return [row.attempts for row in harness.listing().runs]
 
 
-def test_agent_outage_refunds_attempts_but_keeps_their_cost():
+def test_agent_outage_refunds_the_attempts_that_it_names_but_keeps_their_cost():
     harness = RunHarness()
     first = harness.job()
     harness.end(first, AgentAttemptEnding.CRASHED, seconds=60, dollars=1)
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
     second = harness.job()
     tokens = (first.token, first.token, second.token)
     harness.end(second, AgentAttemptEnding.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
 
     (row,) = harness.listing().runs
-    assert (row.attempts, row.seconds, row.dollars) == (0, 120, 2)
+    assert (row.attempts, row.seconds, row.dollars) == (1, 120, 2)
     assert (row.ending, row.exact_ending) == (AgentAttemptEnding.CRASHED, "agent-failed")
     assert harness.next().reason == "paused"
     assert harness.listing().profiles[0].paused == "agent-failed"

@@ -1,5 +1,6 @@
 """Limits hold over restarts, slots and issues, and only a person lifts them."""
 
+from dataclasses import replace
 from random import Random
 
 import pytest
@@ -185,3 +186,21 @@ def test_an_issue_that_always_fails_on_a_machine_does_not_hold_up_its_repository
         harness.wait(3 * MINUTE)
     first, second = harness.issues
     assert taken == [first, first, second, first]
+
+
+def test_heartbeat_says_what_time_and_money_are_left() -> None:
+    harness = RunHarness()
+    harness.limit(minutes=1, dollars=4)
+    beat = harness.beat(harness.job(), seconds=20, dollars=1.5)
+    assert (beat.stop, beat.seconds_left, beat.dollars_left) == (None, 40, 2.5)
+
+
+@pytest.mark.parametrize(("branch", "stop"), [(None, None), ("by-hand", AgentAttemptEnding.STOPPED)])
+def test_attempt_spends_no_more_once_somebody_elses_pull_request_closes_its_issue(
+    branch: str | None, stop: AgentAttemptEnding | None
+) -> None:
+    harness = RunHarness()
+    opening = harness.build_open_pull_act(job := harness.job())
+    harness.act(replace(opening, head=branch or opening.head))
+    harness.settle()
+    assert harness.beat(job).stop is stop

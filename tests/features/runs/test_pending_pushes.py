@@ -34,6 +34,7 @@ def test_issue_of_a_runner_that_announces_nothing_joins_once_github_shows_its_pu
     assert get_short_item_name(harness.job()) == dependent
 
 
+@pytest.mark.guard
 def test_pull_request_from_another_branch_does_not_complete_a_push():
     harness = RunHarness()
     announce_and_fail(harness, job := harness.job(), "a" * 40)
@@ -44,6 +45,7 @@ def test_pull_request_from_another_branch_does_not_complete_a_push():
     assert harness.listing().runs[0].pull_request is None
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(("has_arrived", "broke_off"), [(True, False), (True, True), (False, False)])
 def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the_branch(has_arrived, broke_off):
     harness = JointHarness()
