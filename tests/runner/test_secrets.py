@@ -80,9 +80,9 @@ async def test_output_of_the_test_command_masks_secrets_from_every_source(tmp_pa
     )
     job = add_environment_variables(job, DB_PASS=values[3], ECOS_WEBHOOK_SECRET=values[4])
 
-    ending = (await run_test_command(replace(job, tokens=(values[5],)), job.profile.test[0])).ending
+    ended = await run_test_command(replace(job, tokens=(values[5],)), job.profile.test[0])
 
-    assert ending.output.splitlines()[-1].split() == ["***"] * 7
+    assert ended.ending.output.splitlines()[-1].split() == ended.output.split() == ["***"] * 7
 
 
 def test_password_equal_to_the_repository_name_is_masked_in_text_but_not_in_the_issue_ref() -> None:
