@@ -24,7 +24,7 @@ from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.disk.cleaning import FolderCleaner
 from bot.runner.disk.guard import DiskGuard
 from bot.runner.jobs.leftovers import end_abandoned_jobs
-from bot.runner.jobs.loop import JobLoop
+from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.publishing.saved_reports import post_overdue_reports
@@ -116,6 +116,8 @@ class AgentRunner:
         if not self._once:
             # Jobs run beside the slots, so that neither a merge nor a person waits for an agent to finish.
             side_tasks.append(asyncio.create_task(self._jobs.run()))
+        else:
+            side_tasks.append(asyncio.create_task(self._do_jobs_beside_attempts()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
         for task in (*side_tasks, removal_task):
             task.add_done_callback(self._stop_if_task_failed)
@@ -214,7 +216,16 @@ class AgentRunner:
         """With ``once``, use a slot that has no issue for the jobs. Return whether there was one."""
         if not self._once or self._is_doing_jobs:
             return False
-        is_about_to_end = not (self._is_busy or answer.more)
+        return await self._do_due_jobs(is_about_to_end=not (self._is_busy or answer.more))
+
+    async def _do_jobs_beside_attempts(self) -> None:
+        """With ``once``, ask for jobs while no slot is free to do that, or the bot would take this runner for gone."""
+        while True:
+            await asyncio.sleep(POLL_INTERVAL_SECONDS)
+            if all(self.attempts.values()) and not self._is_doing_jobs:
+                await self._do_due_jobs(is_about_to_end=False)
+
+    async def _do_due_jobs(self, *, is_about_to_end: bool) -> bool:
         self._is_doing_jobs = True
         try:
             return await self._jobs.run_until_idle(waits_for_coming=is_about_to_end)

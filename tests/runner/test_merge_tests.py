@@ -2,6 +2,7 @@
 
 import asyncio
 import dataclasses
+import json
 
 import pytest
 from msgspec.structs import replace
@@ -25,8 +26,9 @@ from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner
 from bot.toolchains.project_command import place_in_root
-from tests.runner.merge_tests_harness import RENAMED, open_morning
-from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN
+from tests.end_to_end.process import ecos
+from tests.runner.merge_tests_harness import RENAMED, Morning, open_morning
+from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit
 
 pytestmark = pytest.mark.anyio
@@ -214,6 +216,35 @@ async def test_runner_that_waits_for_work_tests_merges_until_it_is_stopped(morni
 
     assert morning.kit.count_test_runs() == 1
     assert "no runner" in (await bot.call(LIST_OPERATION, ListMerge(second))).pulls[0].test
+
+
+@pytest.mark.long
+async def test_runner_with_once_takes_a_requested_merge_through_tests_and_a_pin_to_its_end(tmp_path):
+    async with open_pinned_plan(tmp_path, SubmoduleKit) as plan:
+        morning = Morning(plan.machine, plan.kit, plan.folder)
+        await morning.run_once()
+        for repository in ("api", "web"):
+            await morning.push(repository, {"notes": ""})
+        await morning.request_merge()
+
+        await AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop"), once=True).run()
+
+        await morning.lab.stage.rest()
+        assert morning.is_merged(APP_PULL)
+
+
+@pytest.mark.long
+async def test_merge_command_without_a_runner_says_what_waits_and_its_request_stands(morning, tmp_path):
+    await morning.run_once()
+    await morning.push("api", {"notes": ""})
+    elsewhere = morning.lab.environment() | {"XDG_STATE_HOME": str(tmp_path / "new")}
+
+    code, printed, error = await ecos(elsewhere, "merge", PLAN, "--yes", "--json")
+
+    result = json.loads(printed)
+    assert (code, result["ok"], result["waits_for_runner"]) == (1, False, True)
+    assert "no runner is connected" in error
+    assert await morning.finish_merge() == ["merged", "merged"]
 
 
 @pytest.mark.parametrize("general", [(), (("make",),)])

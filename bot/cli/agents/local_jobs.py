@@ -2,8 +2,8 @@
 
 import asyncio
 import secrets
-from collections.abc import AsyncIterator, Callable, Iterable, Mapping
-from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager, closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -11,6 +11,7 @@ from bot.cli.agents.run_control import locate_runner_folder
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
+from bot.errors import Misconfigured
 from bot.features.runs.jobs.arguments import TakeJob, WaitingJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
@@ -94,3 +95,28 @@ class LocalJobs:
 
         asyncio.run(run_until_idle())
         return self.loop.waiting
+
+    def close(self) -> None:
+        """Tell the bot that this process takes no more jobs."""
+
+        async def sign_off() -> None:
+            async with aclosing(self.bot):
+                await self.loop.sign_off()
+
+        asyncio.run(sign_off())
+
+
+@contextmanager
+def do_own_jobs(
+    environment: Mapping[str, str], tell: Callable[[str], None], subjects: Iterable[str]
+) -> Iterator[Callable[[], object]]:
+    """Yield a function that does the due jobs for ``subjects``, as far as this machine can. Sign off at the end."""
+    try:
+        jobs = LocalJobs(environment, tell, only=subjects)
+    except Misconfigured:  # A server may have no home folder, and leaves the jobs to its runners.
+        jobs = None
+    if jobs is None:
+        yield lambda: None
+        return
+    with closing(jobs):
+        yield jobs.do_due_jobs

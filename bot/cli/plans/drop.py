@@ -6,7 +6,7 @@ from functools import partial
 
 import click
 
-from bot.cli.agents.local_jobs import LocalJobs
+from bot.cli.agents.local_jobs import do_own_jobs
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
@@ -57,13 +57,14 @@ def _confirm_drop(preview: DropPreview) -> bool:
 
 def _follow_drop(environment: Mapping[str, str], preview: DropPreview) -> DropProgress:
     """Do the revert on this machine if that is possible, and return how far the drop has got."""
-    jobs = LocalJobs(environment, partial(print_safe_text, err=True), only=(preview.item, *preview.pull_requests))
-    for _ in range(MAX_POLLS):
-        jobs.do_due_jobs()
-        progress = call_as_operator(environment, FOLLOW_DROP, FollowDrop(preview.item))
-        if progress.stage not in ("closing", "due"):
-            break
-        time.sleep(POLL_INTERVAL_SECONDS)
+    subjects = (preview.item, *preview.pull_requests)
+    with do_own_jobs(environment, partial(print_safe_text, err=True), subjects) as do_due_jobs:
+        for _ in range(MAX_POLLS):
+            do_due_jobs()
+            progress = call_as_operator(environment, FOLLOW_DROP, FollowDrop(preview.item))
+            if progress.stage not in ("closing", "due") or progress.waits_for_runner:
+                break
+            time.sleep(POLL_INTERVAL_SECONDS)
     return progress
 
 

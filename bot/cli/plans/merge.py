@@ -1,11 +1,10 @@
 """``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import closing
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import asdict, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 import click
 
@@ -40,9 +39,6 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
-
-if TYPE_CHECKING:
-    from bot.cli.agents.local_jobs import LocalJobs
 
 POLL_INTERVAL_SECONDS = 1.0
 """The time between two requests to the bot."""
@@ -94,7 +90,8 @@ def merge_command(
     bot must be running, and it goes on merging if you end this command with Ctrl-C. The exit code is 1 unless all
     the pull requests were merged.
 
-    If a branch, its base or a library has moved since the last test, the result of the merge is tested first.
+    If a branch, its base or a library has moved since the last test, the result of the merge is tested first. If
+    no runner can do that, the command says why and returns, and your request stands.
     If a pull request needs a newer version of a library that is merged before it, the command moves that pin, and
     waits for your release if the library needs one.
     """
@@ -146,8 +143,8 @@ def merge_command(
         ),
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
-    with closing(sleep_guard):
-        final_state = _follow_merge(environment, item, sleep_guard, _prepare_jobs(environment, merge_list))
+    with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
+        final_state = _follow_merge(environment, item, sleep_guard, do_due_jobs)
     exit_code = _report_merge_result(merge_list, final_state)
     offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
     return exit_code
@@ -229,9 +226,9 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
 
 
 def _follow_merge(
-    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, jobs: "LocalJobs | None"
+    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, do_due_jobs: Callable[[], object]
 ) -> MergeList:
-    """Poll the bot and print each change of the merge until nothing waits any more. Return the final state."""
+    """Poll the bot and print each change of the merge until it ends or lacks a runner. Return the last state."""
     printed = set[str]()
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
@@ -240,30 +237,33 @@ def _follow_merge(
             if line not in printed:
                 printed.add(line)
                 print_safe_text(line, err=wants_json())
-        if not progress.is_running:
+        if not progress.is_running or progress.waits_for_runner:
             return progress
         if sleep_guard.is_enabled:
             # A merge that waits for the user's release cannot go on.
             sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
-        if jobs:
-            jobs.do_due_jobs()
+        do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> "LocalJobs | None":
+def _prepare_jobs(
+    environment: Mapping[str, str], merge_list: MergeList
+) -> AbstractContextManager[Callable[[], object]]:
     """Return what does the tests and pins of a request on this machine, if it may have any."""
     if not any(row.pins or row.tester for row in merge_list.pulls):
-        return None
-    from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415 the runner takes long to import
+        return nullcontext(lambda: None)
+    from bot.cli.agents.local_jobs import do_own_jobs  # noqa: PLC0415 the runner takes long to import
 
-    return LocalJobs(environment, partial(print_safe_text, err=True), only=(row.item for row in merge_list.pulls))
+    return do_own_jobs(environment, partial(print_safe_text, err=True), (row.item for row in merge_list.pulls))
 
 
 def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
     """Print how many of the requested pull requests were merged, and return the exit code."""
     merged = [row for row in final_state.request if row.stage == MergeStage.MERGED]
     message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
-    if in_repair := [row.item for row in final_state.request if row.awaits_repair]:
+    if final_state.waits_for_runner:
+        message += " The rest waits for a runner. Your request stands for a day, and ecos goes on once one is there."
+    elif in_repair := [row.item for row in final_state.request if row.awaits_repair]:
         message += f" Wait for the repair of {', '.join(in_repair)}, and then run this command again."
     elif len(merged) < len(final_state.request):
         message += " To go on, run this command again."
@@ -280,6 +280,7 @@ def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -
         "pull_requests": [asdict(row) for row in requested],
         "left_out": [asdict(row) for row in merge_list.left_out],
         "warnings": [asdict(row) for row in merge_list.warnings],
+        "waits_for_runner": final_state.waits_for_runner,
         "message": message,
         "summary": asdict(final_state.summary) if final_state.summary else None,
     }

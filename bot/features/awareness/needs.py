@@ -35,6 +35,7 @@ from bot.record.draft import PROPOSAL_EXPIRY
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.job_waits import JOB_WAITS, find_untaken_job
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
@@ -148,6 +149,7 @@ def collect_needs(
         if is_stopped(item, state) and (within is None or item in within):
             entries.append(_build_stopped_entry(item, state))
     entries += _list_due_manual_steps(issues, work)
+    entries += _find_untaken_jobs(pulls, audience)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
     pulls -= {*LANDINGS.of(state)}  # They are merged, although no poll may have shown that yet.
     finder = TurnFinder(work.model, live)
@@ -212,6 +214,15 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
             unfinished_count=count_unfinished_issues(item, finder.work),
             page_url=page_url,
         )
+
+
+def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterator[Entry]:
+    """Yield an entry for each of ``pulls`` whose job no runner takes, also if it is no agent's work."""
+    for pull in sorted(JOB_WAITS.of(audience.state)):
+        if pull in pulls and audience.can_see_item(pull) and (wait := find_untaken_job(pull, audience.state)):
+            turn = Turn(pull, TurnCause.UNTAKEN_JOB, pull, wait.profile)
+            key = _build_entry_key(NeedKind.STALLED, turn.cause, pull)
+            yield Entry(key, NeedKind.STALLED, pull, wait.since, turns=(turn,))
 
 
 def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:

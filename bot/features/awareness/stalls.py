@@ -23,6 +23,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
         TurnCause.REVIEW,
         TurnCause.UNREPAIRED,
         TurnCause.PIN,
+        TurnCause.UNTAKEN_JOB,
         TurnCause.LASTING_FAULT,
         TurnCause.PROPOSAL,
         TurnCause.MERGE_STOPPED,

@@ -169,6 +169,8 @@ class MergeList:
     """The bot's time when it began this list, in milliseconds."""
     summary: MergeSummary | None = None
     """It is None while a merge runs, and before anything is merged."""
+    waits_for_runner: bool = False
+    """Whether the last request goes on only once a runner takes a job that none of the connected ones may."""
 
 
 @dataclass(frozen=True, slots=True)

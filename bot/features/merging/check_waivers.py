@@ -29,6 +29,20 @@ def list_stray_waivers(waived: Iterable[IssueId], pulls: Collection[IssueId], st
     return tuple(item for item in waived if item not in pulls and not has_state(item, ItemState.MERGED, state))
 
 
+def _list_requested_items(pull: IssueId, audience: Audience) -> list[IssueId]:
+    return [
+        asked
+        for asked, request in MERGE_REQUESTS.of(audience.state).items()
+        if audience.can_see_item(asked) and any(pinned.pull == pull for pinned in request.pulls)
+    ]
+
+
+def find_requested_item(pull: IssueId, audience: Audience) -> IssueId:
+    """Return the plan or pull request of the last visible request with ``pull``, or else ``pull`` itself."""
+    requests = MERGE_REQUESTS.of(audience.state)
+    return max(_list_requested_items(pull, audience), key=lambda asked: requests[asked].entry, default=pull)
+
+
 def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | None = None) -> str:
     """Write the command that repeats the last request with ``pull``, and merges that one despite its checks.
 
@@ -37,12 +51,7 @@ def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | Non
     """
     state = audience.state
     requests = MERGE_REQUESTS.of(state)
-    items = [
-        asked
-        for asked, request in requests.items()
-        if audience.can_see_item(asked) and any(pinned.pull == pull for pinned in request.pulls)
-    ]
-    item = item or max(items, key=lambda asked: requests[asked].entry, default=pull)
+    item = item or find_requested_item(pull, audience)
     is_comment = audience.where is not None
 
     def format_item(named: IssueId) -> str:
@@ -54,7 +63,9 @@ def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | Non
         return f"{command} --despite-checks"
     options = [
         f"--despite-checks-of {format_item(pinned.pull)}"
-        for pinned in (requests[item].pulls if item in items else [PinnedPull(pull, "", "")])
+        for pinned in (
+            requests[item].pulls if item in _list_requested_items(pull, audience) else [PinnedPull(pull, "", "")]
+        )
         if pinned.pull == pull or (pinned.despite_checks and pinned.stage is not MergeStage.MERGED)
         if audience.can_see_item(pinned.pull)
     ]

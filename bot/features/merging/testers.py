@@ -6,10 +6,11 @@ from bot.features.merging.selection import is_by_outsider
 from bot.frozen import replace
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job, find_code_origin
-from bot.orchestrator.jobs.rights import JobObstacle, find_job_obstacle
+from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull, UntestedReason, find_merge_request
 from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests

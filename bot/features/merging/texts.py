@@ -8,6 +8,7 @@ from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note
+from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.prediction_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.selection import list_pulls_in_cycle
@@ -29,7 +30,7 @@ from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull
-from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
@@ -124,6 +125,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     """
     if harm := describe_harm(pinned.pull, audience, language):
         return harm
+    if pinned.stage is MergeStage.WAITING and (wait := _explain_missing_runner(pinned, audience, language)):
+        return wait
     if pinned.note:
         reason = explain_note(pinned.note, pinned.pull, audience, language)
         has_expired = pinned.stage is MergeStage.EXPIRED
@@ -140,6 +143,19 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     return TEXTS[language].stage(stage=pinned.stage.value, command=command)
+
+
+def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    """Say why no runner takes the job on a pull request, after what has held up its last try."""
+    wait = explain_untaken_job(pinned.pull, audience, language)
+    if wait is None:
+        return None
+    first = None
+    if pinned.note and pinned.note.cause is MergeCause.TEST_FAULT:
+        first = explain_note(pinned.note, pinned.pull, audience, language)
+    elif find_pin_obstacle(pinned.pull, pinned.head, audience.state):
+        first = describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    return TEXTS[language].two_waits(first=first, second=wait) if first else wait
 
 
 def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
@@ -206,7 +222,8 @@ def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
     if _is_revert_due(row, audience):
-        return TEXTS[language].omission(why="dropping", names="", command="")
+        wait = explain_untaken_job(row.pull, audience, language)
+        return wait or TEXTS[language].omission(why="dropping", names="", command="")
     if row.why is OmissionReason.DROPPED_WORK:
         return explain_note(build_drop_note(row.dropped), row.pull, audience, language)
     cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)

@@ -50,6 +50,8 @@ class DropProgress(Struct, frozen=True, kw_only=True):
     stage: str
     """``closing``, ``due``, ``conflict``, ``fault``, ``out``, ``merged`` or ``reopened``."""
     message: str
+    waits_for_runner: bool = False
+    """Whether the revert is due, and no connected runner may do it."""
 
 
 class RevertJob(PullJob, frozen=True, kw_only=True):

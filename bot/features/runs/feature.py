@@ -13,7 +13,7 @@ from bot.features.runs import (
     rules,
     texts,
 )
-from bot.features.runs.jobs import booking
+from bot.features.runs.jobs import booking, waits
 from bot.features.runs.jobs.watcher import JobWatcher
 from bot.features.runs.plan_review import facts as plan_review_facts
 from bot.features.runs.plan_review import rules as plan_review_rules
@@ -25,6 +25,7 @@ from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.job_waits import JOB_WAITS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
@@ -42,6 +43,7 @@ AGENT_RUNS_FEATURE = Feature(
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
         *booking.FOLDS,
+        waits.FOLD,
         *released_facts.FOLDS,
         *review_facts.FOLDS,
         plan_review_facts.FOLD,
@@ -60,8 +62,9 @@ AGENT_RUNS_FEATURE = Feature(
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
         PLAN_REVIEWS,
+        JOB_WAITS,
     ),
-    message_renderers=(texts.MESSAGE_RENDERER,),
+    message_renderers=(texts.MESSAGE_RENDERER, waits.MESSAGE_RENDERER),
     log_descriptions=(
         *texts.LOG_DESCRIPTIONS,
         *requests.LOG_DESCRIPTIONS,
@@ -70,6 +73,7 @@ AGENT_RUNS_FEATURE = Feature(
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
         *booking.LOG_DESCRIPTIONS,
+        *waits.LOG_DESCRIPTIONS,
         *released_facts.LOG_DESCRIPTIONS,
         *review_facts.LOG_DESCRIPTIONS,
         *plan_review_facts.LOG_DESCRIPTIONS,
@@ -84,6 +88,7 @@ AGENT_RUNS_FEATURE = Feature(
         review_rules.decide_review_call,
         plan_review_rules.decide_plan_review,
         booking.decide_job_call,
+        waits.decide_job_wait,
     ),
     decision_inputs=(
         rules.NEEDS,
@@ -92,6 +97,7 @@ AGENT_RUNS_FEATURE = Feature(
         pin_facts.NEEDS,
         push_rules.NEEDS,
         booking.NEEDS,
+        waits.NEEDS,
         review_rules.NEEDS,
         plan_review_rules.NEEDS,
     ),

@@ -92,6 +92,8 @@ class TurnCause(StrEnum):
     UNFINISHED_PULL = "unfinished-pull"
     """The pull request is on hold, or is a person's and not ready for a review."""
     PIN = "pin"
+    UNTAKEN_JOB = "untaken-job"
+    """No connected runner may do the test, the pin or the revert that the pull request waits for."""
     MERGE_STOPPED = "merge-stopped"
     NOT_CLOSED = "not-closed"
     """The work is merged, but the issue is still open."""

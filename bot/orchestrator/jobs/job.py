@@ -73,6 +73,8 @@ class Job:
     """Whether it only looks again at what has held up its last try."""
     pause: Duration | None = None
     """The pause between two tries, if that does not grow."""
+    awaited_since: Instant | None = None
+    """Since when the job holds up the pull request ``item``, if it does. Without a runner, it is a person's turn."""
 
     @property
     def key(self) -> tuple[str, str]:

@@ -1,20 +1,8 @@
 """Decides whether a runner may take a job. No other code decides that. Pure."""
 
-from enum import StrEnum
-
 from bot.orchestrator.jobs.job import CodeOrigin, Job, Taker
 from bot.record.merge_tests import find_pattern
-
-
-class JobObstacle(StrEnum):
-    """Why a runner may not take a job. A later value means that less is missing."""
-
-    NO_RUNNER = "no-runner"
-    """The runner is not there for such a job."""
-    NOT_GRANTED = "not-granted"
-    REPOSITORIES = "repositories"
-    WRAPPER = "wrapper"
-    COMMANDS = "commands"
+from bot.state.feature_tables.job_waits import JobObstacle
 
 
 def is_own_job(job: Job, taker: Taker) -> bool:

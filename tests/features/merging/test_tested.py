@@ -29,6 +29,7 @@ from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, Mer
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.merging_harness import list_notes
 from tests.features.runs import run_harness
+from tests.features.runs.waits_harness import open_tested_pull
 from tests.replica.harness import parse_issue_name
 
 PROFILE = "tester"
@@ -318,16 +319,6 @@ def test_agents_token_cannot_test_a_persons_work_or_withdraw_the_operators_offer
 
     assert not desk.ask(ListChores(PROFILE), token).merge_tests
     assert not desk.ask(desk.build_report("passed"), token)
-
-
-def open_tested_pull(harness, **options):
-    """Open the pull request of a job, and return that job and a pass of its head with the base as it is."""
-    harness.act(acts.WriteFile("anna", run_harness.WAZAA, "other.py", "0"))
-    job = harness.job()
-    harness.act(harness.build_open_pull_act(job))
-    store = harness.world.store
-    pull = store.issues[harness.get_item_id(f"WAZAA#{run_harness.NUMBER}")]
-    return job, PassedTests(commit=pull.branch.head, base=tip(store, pull.at.repo), **options)
 
 
 @pytest.mark.parametrize(

@@ -2,24 +2,17 @@
 
 import pytest
 
-from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs.arguments import Enroll
 from bot.features.runs.drop_arguments import DropIssue, ReportRevert
 from bot.features.runs.released.arguments import ListChores
-from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
-from bot.orchestrator.say.audience import Audience
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.joint_harness import API, WEB, JointHarness
-from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+from tests.features.runs.waits_harness import read_brief
 
 pytestmark = pytest.mark.slow
-
-
-def read_brief(harness):
-    audience = Audience(harness.state, harness.history.get_text, "", None, harness.now)
-    return "\n".join(describe_entry(need, audience) for need in list_needs(audience, NO_LIVE_FACTS))
 
 
 @pytest.mark.guard
@@ -36,12 +29,15 @@ def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_
     assert harness.is_open(harness.issue)
 
     harness.comment_and_settle("anna", harness.issue, "/ecos drop --yes")
-    assert "ecos drop" not in read_brief(harness)
     harness.ask(Enroll("other"))
     assert not harness.ask(ReportRevert("other", harness.issue, "a" * 40, "empty"))
-    harness.wait(31 * MINUTE)
+    harness.wait(MINUTE)
     assert harness.ask(ListMerge(harness.plan)).pulls == ()
     assert "ecos drop" in read_brief(harness)
+
+    assert harness.ask(ListChores(PROFILE)).reverts
+    harness.wait(MINUTE)
+    assert "ecos drop" not in read_brief(harness)
 
     harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
     assert harness.ask(ListChores()).reverts == ()

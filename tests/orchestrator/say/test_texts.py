@@ -58,6 +58,7 @@ MERGE_NOTE = {
     **dict.fromkeys(("pull", "links", "commit", "waiver", "failures"), HOSTILE),
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
+    "is_foreseen": True,
 }
 MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced")
 

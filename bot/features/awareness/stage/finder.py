@@ -31,7 +31,7 @@ from bot.work.plan import (
 from bot.work.reasons import WorkStatus
 
 _REVIEWABLE_CAUSES = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.CHECKS_PENDING, TurnCause.CI, TurnCause.NO_CHANGE)
-_MERGE_CAUSES = (TurnCause.MERGING, TurnCause.PIN, TurnCause.MERGE_STOPPED)
+_MERGE_CAUSES = (TurnCause.MERGING, TurnCause.PIN, TurnCause.UNTAKEN_JOB, TurnCause.MERGE_STOPPED)
 _CAUSES_WITHOUT_AGENT = (
     TurnCause.ASSIGNED,
     TurnCause.NO_LABEL,

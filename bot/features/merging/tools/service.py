@@ -56,6 +56,7 @@ from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -195,6 +196,7 @@ def describe_merge(
         is_merged=listing.is_merged,
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience),
+        waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
     )
 
 

@@ -19,7 +19,7 @@ from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
-_CAUSES_OF_CHANGE = (TurnCause.BLOCKED, TurnCause.DROPPED_WORK, TurnCause.MERGING)
+_CAUSES_OF_CHANGE = (TurnCause.BLOCKED, TurnCause.DROPPED_WORK, TurnCause.MERGING, TurnCause.UNTAKEN_JOB)
 """The turns at a pull request after which it has another head, or is merged."""
 
 

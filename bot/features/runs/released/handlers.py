@@ -80,6 +80,8 @@ class ReleasedJobHandlers:
                     agent = await build_agent_caller(caller, taker.agent)
                     if order := await self._jobs.kinds[job.kind].build_order(agent, Lease("", job, taker)):
                         orders[_FIELD_BY_KIND[job.kind]] += (order,)
+                        if own_taker:
+                            self._board.note_unleased(job)
         offering_runners = tuple(sorted(MERGE_TEST_OFFERS.of(caller.state))) if is_for_all else ()
         return types.Chores(**orders, offering_runners=offering_runners)
 

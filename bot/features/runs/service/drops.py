@@ -5,13 +5,15 @@ from collections.abc import Iterable
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
+from bot.features.merging.job_wait_texts import explain_job_wait
 from bot.features.runs import drop_arguments as types
 from bot.features.runs.drops.effects import fetch_drop_effects
 from bot.features.runs.drops.facts import DropCalled, DropRefusal
 from bot.features.runs.drops.texts import describe_effects
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
+from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending, list_pending_drops
+from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import list_repair_causes
 from bot.state.model import State
@@ -38,7 +40,7 @@ async def drop_issue(calls: Calls, caller: Caller, request: types.DropIssue) -> 
     ports = caller.ports
     issue = caller.resolve_item(request.item)
     effects = await fetch_drop_effects(issue, state, ports.github.send)
-    audience = Audience(state, ports.history.get_text, ports.pages, None, ports.now())
+    audience = _build_audience(caller)
     sentences = tuple(map(str, describe_effects(effects, audience, Language.ENGLISH)))
     if effects.refusal not in (None, DropRefusal.DROPPED):
         raise UserMistake(sentences[0])
@@ -64,6 +66,9 @@ def describe_progress(caller: Caller, request: types.FollowDrop) -> types.DropPr
     issue = caller.resolve_item(request.item)
     drop = DROPS.of(state).get(issue)
     stage = _name_stage(issue, drop, state) if drop else "reopened"
+    if stage == "due" and drop and drop.pull and (wait := _explain_untaken_revert(drop.pull, caller)):
+        message = f"{get_issue_ref(state, drop.pull)} {wait}"
+        return types.DropProgress(stage=stage, message=message, waits_for_runner=True)
     message = _MESSAGES_BY_STAGE[stage]
     if stage == "out" and drop and drop.pull and list_repair_causes(drop.pull, state):
         message += " {pull} needs a repair, which `ecos run --agent {profile}` gives to an agent."
@@ -73,6 +78,19 @@ def describe_progress(caller: Caller, request: types.FollowDrop) -> types.DropPr
         profile=drop and drop.profile,
     )
     return types.DropProgress(stage=stage, message=message)
+
+
+def _explain_untaken_revert(pull: IssueId, caller: Caller) -> str:
+    """Explain the wait of the next revert in ``pull``. That of an earlier job does not count."""
+    wait = find_untaken_job(pull, caller.state)
+    if wait is None or all(drop.at != wait.since for drop in list_pending_drops(pull, caller.state).values()):
+        return ""
+    return explain_job_wait(pull, wait, _build_audience(caller), Language.ENGLISH)
+
+
+def _build_audience(caller: Caller) -> Audience:
+    ports = caller.ports
+    return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 
 
 def _name_stage(issue: IssueId, drop: IssueDrop, state: State) -> str:

@@ -223,5 +223,5 @@ class TurnFinder:
         """Return the turn at ``item``, which is the open ``pull`` or one of its issues that needs no agent."""
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:
-            return find_drop_turn(item, pull, self.work, self._live)
+            return find_drop_turn(item, pull, self.work)
         return Turn(item, cause, pull)

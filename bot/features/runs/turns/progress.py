@@ -6,9 +6,10 @@ from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.job_waits import list_pulls_without_runner
 from bot.state.feature_tables.joint_runs import list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest
-from bot.vocabulary import Duration, IssueId
+from bot.vocabulary import Duration
 from bot.work.status import WorkModel
 
 MAX_ANSWER_AGE = Duration(30_000)
@@ -47,12 +48,12 @@ def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
 
 def can_merge_go_on(request: MergeRequest, work: WorkModel) -> bool:
     """Return whether a pull request of ``request`` waits neither for a person nor for one that does."""
-    held_pulls = set[IssueId]()
+    held_pulls = list_pulls_without_runner(work.state)
     for pinned in request.waiting_pulls:
         pull = pinned.pull
         if not work.sees(pull.repo) or not work.is_open(pull):
             continue
-        is_free = held_pulls.isdisjoint(list_needed_pulls(pull, work.state))
+        is_free = held_pulls.isdisjoint([pull, *list_needed_pulls(pull, work.state)])
         if is_free and find_pull_cause(pull, work) is TurnCause.MERGING:
             return True
         held_pulls.add(pull)

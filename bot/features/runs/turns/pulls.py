@@ -9,6 +9,7 @@ from bot.state.feature_tables.ci_runs import (
     list_failed_head_runs,
     list_recent_runs,
 )
+from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import (
@@ -41,7 +42,9 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
         _, pinned = merge
         if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
             return TurnCause.PIN
-        return TurnCause.MERGE_STOPPED if pinned.has_stopped else TurnCause.MERGING
+        if pinned.has_stopped:
+            return TurnCause.MERGE_STOPPED
+        return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
     if is_agent_pull(pull, state):
         if is_repair_given_up(pull, state):
             return TurnCause.UNREPAIRED

@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot.features.merging.dropped_work import list_dropped_issues
+from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
@@ -27,6 +28,8 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
+        job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
+        is_at_pull=turn.item == turn.pull,
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
     )

@@ -8,12 +8,13 @@ from bot.errors import UserMistake
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.testers import MERGE_TEST_KIND, describe_test_job
 from bot.features.runs import merge_test_arguments as types
+from bot.features.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.runs.merge_test_facts import MergeTestCalled
 from bot.features.runs.service.commit_results import build_unchecked_commands
 from bot.features.runs.service.jobs.kind import JobKind
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
-from bot.orchestrator.jobs.job import Job, JobView, TestedCommands
+from bot.orchestrator.jobs.job import Job, JobView, Readiness, TestedCommands
 from bot.record.merge_tests import find_pattern
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
@@ -35,7 +36,8 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
 
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
-        for pull, (request, pinned, order) in _map_due_tests(state).items():
+        due_tests = _map_due_tests(state)
+        for pull, (request, pinned, order) in due_tests.items():
             plan = pinned.test_plan
             dependencies = [other for other, _ in order.heads[:-1]]
             job = describe_test_job(pull, plan.profile, state, dependencies)
@@ -44,7 +46,12 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
                 job,
                 commands=job.commands or TestedCommands(repository, plan.commands_digest),
                 version=repr((request.entry, order)),
+                awaited_since=request.at,
             )
+        for request, pinned in list_moving_pulls(state, view.now):
+            profile = pinned.test_plan.profile
+            if profile and pinned.pull not in due_tests and not (request.despite_checks or pinned.despite_checks):
+                yield replace(describe_test_job(pinned.pull, profile, state), readiness=Readiness.COMING)
 
     async def build_order(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
         due = _map_due_tests(caller.state).get(lease.item)

@@ -6,13 +6,14 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.runs import pin_arguments as types
+from bot.features.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.runs.pin_facts import PinsCalled
 from bot.features.runs.service.commit_results import build_commit_result
 from bot.features.runs.service.jobs.kind import JobKind
 from bot.features.runs.service.questions import get_item_language
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
-from bot.orchestrator.jobs.job import Job, JobView
+from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
@@ -27,7 +28,7 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
 )
 from bot.state.model import State
-from bot.vocabulary import Duration, IssueId, PinStage, RepoId
+from bot.vocabulary import Duration, Instant, IssueId, PinStage, RepoId
 
 _STAGES_WITH_JOB = (PinStage.DUE, PinStage.RELEASE, PinStage.FAULT)
 AWAITED_RELEASE_PAUSE = Duration(5_000)
@@ -51,7 +52,13 @@ class PinJobs(JobKind[types.ReportPins]):
                 version=repr((head, stage.value, result.stand_ins, _map_named_releases(pull, state))),
                 is_retry=stage is not PinStage.DUE,
                 pause=pause if stage is PinStage.RELEASE else None,
+                awaited_since=_find_start_of_wait(pull, result, state),
             )
+        for _, pinned in list_moving_pulls(state, view.now):
+            coming = find_result_with_stand_ins(pinned.pull, pinned.head, state)
+            if coming and _find_due_pins(pinned.pull, state) is None:
+                job = describe_pull_job(self.name, pinned.pull, coming.profile, state)
+                yield replace(job, readiness=Readiness.COMING)
 
     async def build_order(self, caller: Caller, lease: Lease) -> types.PinJob | None:
         due = _find_due_pins(lease.item, caller.state)
@@ -82,6 +89,14 @@ def _find_due_pins(pull: IssueId, state: State) -> tuple[str, PinStage, CommitRe
     if stage is None or stage not in _STAGES_WITH_JOB or _is_under_repair(pull, state):
         return None
     return head, stage, result
+
+
+def _find_start_of_wait(pull: IssueId, result: CommitResult, state: State) -> Instant:
+    """Return the time of the request that waits to merge ``pull``, or else that of its last library's merge."""
+    if is_awaiting_merge(pull, state) and (merge := find_merge_request(pull, state)):
+        return merge[0].at
+    needed_pulls = (needed for stand_in in result.stand_ins for needed in stand_in.pulls)
+    return max((state.in_state_since.get(needed, Instant(0)) for needed in needed_pulls), default=Instant(0))
 
 
 def _map_named_releases(pull: IssueId, state: State) -> dict[RepoId, str]:

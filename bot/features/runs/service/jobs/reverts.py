@@ -28,7 +28,8 @@ class RevertJobs(JobKind[ReportRevert]):
         state = view.state
         for pull, (issue, drop) in _map_next_reverts(state).items():
             version = repr((issue, drop.at, list_pull_members(pull, state), get_branch_reading(pull, state).head))
-            yield replace(describe_pull_job(self.name, pull, drop.profile, state), version=version)
+            job = describe_pull_job(self.name, pull, drop.profile, state)
+            yield replace(job, version=version, awaited_since=drop.at)
 
     async def build_order(self, caller: Caller, lease: Lease) -> RevertJob | None:
         state = caller.state

@@ -1,0 +1,27 @@
+"""Words why no runner takes the job on a pull request, and what a person can do. Every view shows these words."""
+
+from bot.features.merging.check_waivers import find_requested_item, format_waiver_command
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.job_waits import JobObstacle, JobWait, find_untaken_job
+from bot.text.templates import Markdown, MessageTemplates
+from bot.vocabulary import IssueId, Language
+
+_TEXTS = MessageTemplates(__file__)
+
+
+def explain_job_wait(pull: IssueId, wait: JobWait, audience: Audience, language: Language) -> Markdown:
+    """Explain ``wait``, as the rest of a sentence that begins with the name of ``pull``."""
+    item = find_requested_item(pull, audience)
+    return _TEXTS[language].job_wait(
+        kind=wait.kind,
+        obstacle=(wait.obstacle or JobObstacle.NO_RUNNER).value,
+        profile=wait.profile or "PROFILE",
+        waiver=format_waiver_command(pull, audience),
+        thread=audience.render_item_link(item) if audience.where and item != pull else "",
+    )
+
+
+def explain_untaken_job(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    """Explain the wait of the job on ``pull``, if no runner can take it now."""
+    wait = find_untaken_job(pull, audience.state)
+    return explain_job_wait(pull, wait, audience, language) if wait else None

@@ -1,0 +1,74 @@
+"""The table of the jobs that hold up a pull request, and that no runner takes. ``features/runs`` writes it."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, find_merge_request
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Instant, IssueId
+
+WAITS_FOR_OTHER_PULLS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING, MergeCause.QUEUED)
+
+
+class JobObstacle(StrEnum):
+    """Why a runner may not take a job. A later value means that less is missing."""
+
+    NO_RUNNER = "no-runner"
+    """The runner is not there for such a job."""
+    NOT_GRANTED = "not-granted"
+    REPOSITORIES = "repositories"
+    WRAPPER = "wrapper"
+    COMMANDS = "commands"
+
+
+@dataclass(frozen=True, slots=True)
+class JobWait:
+    """Says that a job of ``profile`` has found no runner."""
+
+    kind: str
+    profile: str
+    since: Instant
+    """When the job was asked for, which tells it from an earlier one."""
+    obstacle: JobObstacle | None
+    """What the closest runner lacks, or None if one has come since."""
+
+    def is_for_same_job(self, other: "JobWait") -> bool:
+        return (self.kind, self.since) == (other.kind, other.since)
+
+
+JOB_WAITS = FeatureTable("job-waits", IssueId, JobWait)
+"""The wait of each pull request's next job, until that job has ended."""
+
+
+def find_untaken_job(pull: IssueId, state: State) -> JobWait | None:
+    """Return the wait of the job on ``pull`` that no runner can take now, if there is one."""
+    wait = JOB_WAITS.of(state).get(pull)
+    if wait is None or wait.obstacle is None:
+        return None
+    merge = find_merge_request(pull, state)
+    is_asked_again = merge is not None and merge[1] in merge[0].waiting_pulls and merge[0].at != wait.since
+    return None if is_asked_again else wait
+
+
+def add_pulls_held_behind(held: set[IssueId], state: State) -> set[IssueId]:
+    """Return ``held`` with the pull requests whose requested merges wait for one of them, directly or not."""
+    awaited_by_pull = {
+        pinned.pull: pinned.note.items
+        for request in MERGE_REQUESTS.of(state).values()
+        for pinned in request.waiting_pulls
+        if pinned.note and pinned.note.cause in WAITS_FOR_OTHER_PULLS
+    }
+    while behind := {pull for pull, awaited in awaited_by_pull.items() if held.intersection(awaited)} - held:
+        held = held | behind
+    return held
+
+
+def list_pulls_without_runner(state: State) -> set[IssueId]:
+    """List the pull requests that go on only once a runner takes their job, or that of one which they wait for."""
+    return add_pulls_held_behind({pull for pull in JOB_WAITS.of(state) if find_untaken_job(pull, state)}, state)
+
+
+def is_waiting_only_for_runner(request: MergeRequest, state: State) -> bool:
+    waiting = {pinned.pull for pinned in request.waiting_pulls}
+    return bool(waiting) and waiting <= list_pulls_without_runner(state)
