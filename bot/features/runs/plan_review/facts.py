@@ -26,11 +26,14 @@ class PlanReviewCalled(FeatureInbound):
 
 @kind("plan-review-reported")
 class PlanReviewReported(FeatureInbound):
-    """Reports the result of the review ``name`` by ``profile``."""
+    """Reports the result of the review ``name`` by ``profile``, and what it has used so far."""
 
     profile: str
     name: str
     stage: PlanReviewStage
+    """Only version 0.3.0 also reported a review that is still running."""
+    time: int
+    cost: int | None
     findings: TextId | None = None
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 

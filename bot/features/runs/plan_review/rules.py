@@ -99,12 +99,14 @@ def _find_booked_review(lease: str, state: State) -> tuple[IssueId, PlanReview] 
 
 
 def _decide_result(call: PlanReviewReported, state: State, now: Instant) -> tuple[Fact, ...]:
-    if (booked := _find_booked_review(call.name, state)) is None:
+    booked = _find_booked_review(call.name, state)
+    use = decide_job_use(JobUseCalled(call.profile, call.name, call.time, call.cost, has_ended=False), state, now)
+    if booked is None or use is None:
         return ()
     plan, review = booked
-    if review.stage is not PlanReviewStage.RUNNING:
-        return ()
-    return (PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now, findings=call.findings)),)
+    if review.stage is not PlanReviewStage.RUNNING or call.stage is PlanReviewStage.RUNNING:
+        return (use,)
+    return use, PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now, findings=call.findings))
 
 
 def _decide_end(call: JobUseCalled, state: State, now: Instant) -> tuple[Fact, ...]:

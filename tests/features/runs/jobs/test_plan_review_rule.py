@@ -27,7 +27,7 @@ REVIEW = PlanReview("judge", Stage.RUNNING, HEADS, (API,), name="lease")
 EARLIER = PlanReview("judge", Stage.DONE, OLD_HEADS, (API,), number=1, total=Usage(cost=3))
 START = PlanReviewCalled(ISSUE, PROFILE, REVIEW, (("dollars", 50),))
 USE = ReviewBooking("other", "judge", NOW, most_time=100, most_cost=50)
-RESULT = PlanReviewReported("judge", "lease", Stage.DONE, "findings")
+RESULT = PlanReviewReported("judge", "lease", Stage.DONE, time=10, cost=5, findings="findings")
 END = JobUseCalled("judge", "lease", 20, 7, has_ended=True)
 
 
@@ -103,6 +103,7 @@ def test_review_is_counted_and_booked_on_its_reviewer_with_the_limits_of_its_fil
         ([RESULT], (Stage.DONE, "findings", NOW), False),
         ([RESULT, replace(RESULT, findings=None)], (Stage.DONE, "findings", NOW), False),
         ([replace(RESULT, name="other")], (Stage.RUNNING, None, 0), False),
+        ([replace(RESULT, stage=Stage.RUNNING)], (Stage.RUNNING, None, 0), False),
         ([replace(END, has_ended=False)], (Stage.RUNNING, None, 0), False),
         ([RESULT, END, END], (Stage.DONE, "findings", NOW), True),
         ([END, RESULT], (Stage.FAILED, None, NOW), True),

@@ -100,7 +100,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
         if booking is None or review is None or review.stage is not PlanReviewStage.RUNNING:
             return False
         stage = _STAGE_BY_FAILURE.get(result.failure, PlanReviewStage.FAILED)
-        call = PlanReviewReported(booking.use.profile, lease.token, stage)
+        call = PlanReviewReported(booking.use.profile, lease.token, stage, booking.use.time, booking.use.cost)
         if result.failure or not result.findings:
             await self.runner_calls.submit(call)
         else:
