@@ -167,6 +167,11 @@ class JobBoard:
         pause = job.pause or compute_backoff(MIN_PAUSE, last.repeats, MAX_PAUSE)
         return not 0 <= now - last.ended_at < pause
 
+    def has_failed(self, taker: Taker, job: Job) -> bool:
+        """Return whether ``taker`` has tried ``job`` in vain. A job with a fixed pause only waits for something."""
+        last = self._get_last_tries(taker).get(job.key)
+        return last is not None and job.pause is None and (last.version == job.version or job.is_retry)
+
     def add_lease(self, lease: Lease) -> None:
         self.leases[lease.token] = lease
         self.on_change()

@@ -1,4 +1,4 @@
-"""Keeps the runners of version 0.3 working, which have operations of their own for each kind of job.
+"""Keeps the runners of version 0.3.0 working, which have operations of their own for each kind of job.
 
-These are translated to the one protocol for jobs. Nothing here decides who may do what.
+These are translated to the one protocol for jobs. Its rights decide who may do what.
 """

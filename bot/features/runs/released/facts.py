@@ -1,4 +1,4 @@
-"""Folds the facts with which version 0.3 booked planners and the reviews of plans. No rule makes them now. Pure."""
+"""Folds the facts with which version 0.3.0 booked planners and the reviews of plans. No rule makes them. Pure."""
 
 from bot.features.runs.jobs.booking import JobBooked, store_booking
 from bot.frozen import dataclass, replace

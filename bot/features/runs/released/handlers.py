@@ -4,6 +4,7 @@ from typing import Any
 
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
+from bot.features.merging.testers import MERGE_TEST_KIND
 from bot.features.runs.drop_arguments import ReportRevert
 from bot.features.runs.jobs.arguments import LeasedJob, ReportJob
 from bot.features.runs.jobs.booking import PLAN_REVIEW_KIND
@@ -26,6 +27,8 @@ from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 
 _RUNNER_NAME = "(released)"
+_REVIEWER_NAME = "(released reviewer)"
+"""A runner asks for the reviews of plans with a call of its own, so it is connected twice."""
 _FIELD_BY_KIND = {"verdicts": "verdicts", "revert": "reverts", "pin": "pins", "merge_test": "merge_tests"}
 _KIND_BY_REPORT = {ReportRevert: "revert", ReportPins: "pin", ReportMergeTest: "merge_test"}
 
@@ -33,7 +36,8 @@ _KIND_BY_REPORT = {ReportRevert: "revert", ReportPins: "pin", ReportMergeTest: "
 class ReleasedJobHandlers:
     """The handlers of the released operations.
 
-    A job without an agent has no lease there. It is listed, and its report is taken, while no other runner has one.
+    A job without an agent has no lease there. Its report is taken while no other runner has one. Since nothing says
+    whether it has begun, it is listed only if no runner with leases is about to take it.
     """
 
     def __init__(self, runs: RunService, leader: LeaderHandlers) -> None:
@@ -76,7 +80,7 @@ class ReleasedJobHandlers:
                     orders["readings"] += (types.WaitingReading(job.subject, job.owners[0]),)
             elif job.kind in _FIELD_BY_KIND and find_agent_by_name(job.owners[0], caller.state):
                 taker = own_taker or await _describe_taker(caller, job.owners[0])
-                if self._is_free(job) and not find_job_obstacle(job, taker):
+                if self._may_do(job, taker) and not self._is_left_to_newer_runner(job):
                     agent = await build_agent_caller(caller, taker.agent)
                     if order := await self._jobs.kinds[job.kind].build_order(agent, Lease("", job, taker)):
                         orders[_FIELD_BY_KIND[job.kind]] += (order,)
@@ -88,17 +92,27 @@ class ReleasedJobHandlers:
     def _is_free(self, job: Job) -> bool:
         return job.readiness is Readiness.READY and self._board.find_lease(job.subject) is None
 
+    def _may_do(self, job: Job, taker: Taker) -> bool:
+        if job.kind != MERGE_TEST_KIND:
+            # The owner of a pin or a revert has run this branch in its attempts, whichever profile began it.
+            job = replace(job, code=tuple(origin for origin in job.code if origin.was_wrapped))
+        return self._is_free(job) and not find_job_obstacle(job, taker)
+
+    def _is_left_to_newer_runner(self, job: Job) -> bool:
+        owners = (taker for taker in self._board.takers if taker.agent in job.owners and taker.runner != _RUNNER_NAME)
+        return any(not (find_job_obstacle(job, owner) or self._board.has_failed(owner, job)) for owner in owners)
+
     async def _record_pull_report(self, caller: Caller, report: ReportRevert | ReportPins | ReportMergeTest) -> bool:
         kind = _KIND_BY_REPORT[type(report)]
         taker = await _describe_taker(caller, report.profile)
         agent = await build_agent_caller(caller, report.profile)
         if isinstance(report, ReportRevert):
             drop = DROPS.of(caller.state).get(agent.resolve_item(report.item))
-            pull = drop.pull if drop else None
+            pull = drop.pull if drop and drop.profile == taker.agent else None
         else:
             pull = agent.resolve_item(report.pull_request)
         for job in self._jobs.list_jobs(caller):
-            if (job.kind, job.item) == (kind, pull) and self._is_free(job) and not find_job_obstacle(job, taker):
+            if (job.kind, job.item) == (kind, pull) and self._may_do(job, taker):
                 return await self._jobs.kinds[kind].record_result(agent, Lease("", job, taker), report)
         return False
 
@@ -136,12 +150,15 @@ class ReleasedJobHandlers:
         agent = await build_agent_caller(caller, params.profile)
         taker = replace(
             await _describe_taker(caller, params.profile),
+            runner=_REVIEWER_NAME,
             kinds=frozenset([PLAN_REVIEW_KIND]),
             reviewer=TakerReviewer(validate_profile_name(params.reviewer), limits, params.has_wrapper),
             plan=agent.resolve_item(params.plan) if params.plan else None,
             stays=params.waits_for_checks,
         )
-        if lease := self._jobs.find_lease(caller, params.name):  # The call is repeated.
+        self._board.connect(taker)
+        lease = self._jobs.find_lease(caller, params.name)
+        if lease and lease.job.kind == PLAN_REVIEW_KIND:  # The call is repeated.
             return _build_review_offer(await self._jobs.describe_lease(caller, lease))
         is_coming = False
         for job in () if params.name in self._board.leases else self._jobs.list_jobs(caller):
