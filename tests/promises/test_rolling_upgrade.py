@@ -2,11 +2,17 @@
 
 import asyncio
 import json
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, aclosing
 from pathlib import Path
 
 import pytest
 
+from bot.cli.client import remote
+from bot.errors import Outage
+from bot.features.runs.jobs.arguments import TakeJob
+from bot.features.runs.operations import TAKE_JOB
+from bot.features.runs.released.arguments import ListChores
+from bot.features.runs.released.operations import CHORES
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import LiveSandbox, open_live_sandbox
@@ -49,6 +55,19 @@ class Group:
                 return [member["version"].partition(" ")[2] for member in json.loads(out)["members"]]
             await asyncio.sleep(0.2)
 
+    async def find_refusal_of_jobs(self, at: str) -> str:
+        """Ask the member ``at`` for jobs as a runner of each version, and return why it gives none, if it says so."""
+        refusals = set()
+        async with aclosing(remote.create_rpc_client(self.environment(at))) as bot:
+            for operation, arguments in ((TAKE_JOB, TakeJob(runner="new")), (CHORES, ListChores())):
+                try:
+                    await bot.call(operation, arguments)
+                    refusals.add("")
+                except Outage as outage:
+                    refusals.add(str(outage))
+        (refusal,) = refusals
+        return refusal
+
     async def command(self, at: str, words: str, reply: str) -> None:
         self.life.box.webhook_url = f"{self.served[at].url}/webhooks"
         self.life.say("anna", words)
@@ -81,6 +100,9 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
             versions = await group.versions_when_healthy()
             assert versions.count(f"(fold {FOLD_VERSION}, rules {RULES_VERSION})") == upgraded
             await group.command(name, *commands[name])
+            # A member of the release leads until all are upgraded, so nothing books a job in a way that it cannot read.
+            refusal = await group.find_refusal_of_jobs(name)
+            assert "try again" in refusal if upgraded < len(MEMBERS) else not refusal
 
     for _, reply in commands.values():
         assert sum(reply in text for text in life.comments()) == 1

@@ -1,6 +1,10 @@
-"""Today's ``ecos up`` finishes and merges a joint run that the bot and the runner of an earlier release began."""
+"""Today's ``ecos up`` finishes what an earlier release began, and today's runner works for that release's bot."""
 
 import json
+import shlex
+import shutil
+import sqlite3
+from contextlib import closing, suppress
 from dataclasses import replace
 
 import pytest
@@ -9,9 +13,13 @@ from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip
+from bot.log.reader import LedgerReader
+from bot.orchestrator.runtime.recovery import recover_state
+from bot.state.feature_tables.attempts import get_profile_account
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.up.laptop import AGENT
 from tests.promises.releases_harness import RELEASED, unpack_release
+from tests.runner.planning_harness import build_answer, build_issue
 
 pytestmark = pytest.mark.anyio
 
@@ -86,3 +94,95 @@ async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(la
     assert "issue-1.txt" in list_default_branch_files(laptop, program.at.repo)
     assert [len(laptop.scripts.starts(issue)) for issue in ISSUES] == [1, 2 if is_agent_at_work else 1, 1]
     assert laptop.git.forbidden == []
+
+
+class PowerCut(Exception):
+    """Ends the block of an ``ecos up`` so that its process is killed."""
+
+
+def install_agent_with_roles(laptop):
+    """Install an agent that notes each role in the file ``roles``, and stays in it while ``hold-ROLE`` exists."""
+    for program in ("grep", "head", "sleep"):
+        (laptop.folder / "bin" / program).symlink_to(shutil.which(program))
+    planned = build_answer(build_issue(repository="app", lines=[], passages=[]))
+    reviewed = '{"criteria": [{"number": 1, "status": "met", "place": "chart.txt:1"}], "findings": []}'
+    laptop.install(
+        AGENT,
+        f"""answer=$(grep -o 'ecos-answer[-0-9a-f]*.json' | head -1)
+        if [ -z "$answer" ]; then echo chart > chart.txt; exit
+        elif [ "$answer" = ecos-answer.json ]; then role=planner; printf %s {shlex.quote(planned)} > "$answer"
+        elif [ -f app/chart.txt ]; then role=plan-reviewer; echo '{{"findings": []}}' > "$answer"
+        else role=reviewer; echo '{reviewed}' > "$answer"
+        fi
+        echo $role >> '{laptop.folder}/roles'
+        while [ -e "{laptop.folder}/hold-$role" ]; do sleep 1; done""",
+    )
+    (laptop.folder / "roles").touch()
+
+
+def find_ledger(laptop):
+    return next((laptop.folder / "home").rglob("ledger.sqlite"))
+
+
+def read_account(laptop):
+    with LedgerReader(find_ledger(laptop)) as history:
+        return get_profile_account(AGENT, recover_state(history))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("role", ["planner", "plan-reviewer"])
+async def test_job_that_ran_when_the_release_was_killed_is_charged_once_and_done_again(laptop, role):
+    laptop.environment |= {"ECOS_PLANNER": AGENT, "ECOS_REVIEWER": AGENT}
+    variables = unpack_release("84d507c3", laptop.folder / "release")
+    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    install_agent_with_roles(laptop)
+    hold = laptop.folder / f"hold-{role}"
+    hold.touch()
+    laptop.act(acts.OpenIssue, "core", "Gift cards", "Sell gift cards in core and app")
+    arguments = ("--yes", "--adopt", "--no-browser", "--agent", AGENT)
+
+    def count_starts():
+        return (laptop.folder / "roles").read_text().split().count(role)
+
+    with suppress(PowerCut):
+        async with released.up(*arguments) as old:
+            await old.says("Ctrl-C")
+            laptop.act(acts.Comment, "core", 1, "/ecos split")
+            if role == "plan-reviewer":
+                await old.until(lambda: laptop.has_comment("Keep cards in a table"))
+                await run_released_command(released, "approve", "--together")
+            await old.until(count_starts)
+            await old.until(lambda: any(job.use.time for job in read_account(laptop).jobs))
+            raise PowerCut
+    hold.unlink()
+    before = read_account(laptop)
+
+    async with laptop.up(*arguments) as new:
+        await new.until(lambda: count_starts() == 2)
+        if role == "planner":
+            await new.until(lambda: laptop.has_comment(f"Written by the agent `{AGENT}`"))
+        else:
+            await new.says("reviewed the plan")
+
+    after = read_account(laptop)
+    assert (count_starts(), after.jobs) == (2, ())
+    assert after.today.attempts - before.today.attempts == (2 if role == "planner" else 0)
+    with closing(sqlite3.connect(find_ledger(laptop))) as ledger:
+        assert sum(b'"job-charged"' in payload for (payload,) in ledger.execute("SELECT payload FROM entries")) == 2
+
+
+@pytest.mark.long
+async def test_todays_runner_does_attempts_for_the_bot_of_a_release_and_says_once_that_it_gets_no_jobs(laptop):
+    variables = unpack_release("84d507c3", laptop.folder / "release")
+    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    file_plan(laptop)
+
+    async with released.up("--yes", "--adopt", "--no-browser") as old:
+        await old.says("Ctrl-C")
+        await run_released_command(released, "track", PLAN)
+        code, output = await laptop.run("run", PLAN, "--together", "--once", "--agent", AGENT)
+
+    assert code == 0, output
+    assert output.count("The bot is older than this runner") == 1
+    assert [len(laptop.scripts.starts(issue)) for issue in ISSUES] == [1, 1, 1]
+    assert [len(laptop.list_pulls(repository)) for repository in ("core", "app")] == [1, 1]
