@@ -21,7 +21,8 @@ from tests.features.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
 
 SEEDS = range(80)
-QUICK_SEEDS = (0, 1, 2, 3)
+QUICK_SEEDS = (0, 1, 4)
+"""Seed 1 needs the checks from GitHub, and in seed 4 one pull request stops others."""
 
 
 class RandomPlan:
