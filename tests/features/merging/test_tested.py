@@ -12,6 +12,7 @@ from bot.features.merging.tested_texts import describe_failures
 from bot.features.merging.testers import describe_test_job
 from bot.features.merging.write import is_merge_under_way
 from bot.features.runs.arguments import Enroll
+from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob
 from bot.features.runs.merge_test_arguments import ReportedFiles, ReportMergeTest
 from bot.features.runs.pin_arguments import PassedTests
 from bot.features.runs.released.arguments import ListChores, OfferMergeTests
@@ -319,6 +320,38 @@ def test_agents_token_cannot_test_a_persons_work_or_withdraw_the_operators_offer
 
     assert not desk.ask(ListChores(PROFILE), token).merge_tests
     assert not desk.ask(desk.build_report("passed"), token)
+
+
+def test_token_with_all_jobs_tests_a_persons_work():
+    desk = RunnerDesk()
+    desk.offer(())
+    token = replace(build_grant(PROFILE), takes_all_jobs=True)
+    request = TakeJob(
+        runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=("merge_test",), patterns=EVERYWHERE),)
+    )
+    desk.ask(request, token)
+
+    desk.merge(FIRST)
+
+    assert desk.ask(request, token).job.subject.endswith(FIRST)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("was_wrapped", [True, False])
+def test_wrapped_library_of_another_profile_merges_before_the_test_of_its_dependent(was_wrapped):
+    harness = run_harness.RunHarness(store=build_store())
+    harness.ask(Enroll(PROFILE))
+    harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE, has_wrapper=False))
+    job, passed = open_tested_pull(harness, has_wrapper=was_wrapped)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
+    body = f"Part of gerivdb/{harness.plan}\n\nDepends on #{run_harness.NUMBER}"
+    harness.act(acts.OpenPull("anna", run_harness.WAZAA, "More", body, 901, {"b.py": "1"}))
+
+    request_merge(harness, harness.plan)
+    harness.wait(180_000)
+
+    [job] = harness.ask(ListChores(PROFILE)).merge_tests
+    assert [head.number for head in job.heads] == [run_harness.NUMBER] * (not was_wrapped) + [901]
 
 
 @pytest.mark.parametrize(
