@@ -60,6 +60,11 @@ def parse_state(saved: bytes) -> Any:
     for _, plan in tables.get("entries", {}).get("data", ()):
         for name in plan.keys() & {"entries", "criteria"}:
             plan[name] = [defaults | entry for entry in plan[name]]
+    # An account now has its running planner and review of a plan under `jobs`.
+    for _, account in tables.get("accounts", {}).get("data", ()):
+        for name in ("reading", "plan_review"):
+            if account.get(name) is None:
+                account.pop(name, None)
     return state | {"tables": tables, "versions": dict(state["versions"])}
 
 
