@@ -4,6 +4,7 @@ import errno
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -344,7 +345,13 @@ def read_document(path: Path) -> Entry:
         text = decode_text(read_config_bytes(path))
     except NotTextError as error:
         raise ConfigMistake(f"{path}: {error}", error.line, str(error)) from None
-    return parse_document(text, str(path))
+    return _parse_file_text(text, str(path))
+
+
+@lru_cache(maxsize=16)
+def _parse_file_text(text: str, source: str) -> Entry:
+    # `ecos up` reads the profiles every two seconds, and parsing them is what takes the time.
+    return parse_document(text, source)
 
 
 def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_prose: bool = False) -> Entry:

@@ -229,6 +229,8 @@ class AgentRunner:
         self._is_doing_jobs = True
         try:
             return await self._jobs.run_until_idle(waits_for_coming=is_about_to_end)
+        except Outage:  # The request for work waits until the bot is back.
+            return True
         finally:
             self._is_doing_jobs = False
 

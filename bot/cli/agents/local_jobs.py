@@ -76,6 +76,7 @@ class LocalJobs:
             tell=tell,
             machine_kinds=MACHINE_KINDS if stays else machine_kinds,
             offers_profiles=not machine_kinds,
+            own_subjects=subjects,
         )
         # The offers of `ecos up` outlast it, for the comments written while ecos is off.
         runner = _LASTING_RUNNER_NAME if stays else secrets.token_hex(4)
@@ -87,7 +88,7 @@ class LocalJobs:
             await self.loop.run()
 
     def do_due_jobs(self) -> tuple[WaitingJob, ...]:
-        """Do the jobs that are due now, and return those that still wait."""
+        """Do the jobs that are due now, and return those that still wait. Raises Outage."""
 
         async def run_until_idle() -> None:
             async with aclosing(self.bot):

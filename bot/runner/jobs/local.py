@@ -39,6 +39,8 @@ class LocalProfiles:
     machine_kinds: tuple[str, ...] = ()
     """The kinds of jobs for which the machine itself is offered. Their code finds out which profiles are meant."""
     offers_profiles: bool = True
+    own_subjects: tuple[str, ...] = ()
+    """The subjects of the jobs that the person has asked this very command to do."""
     _offered: dict[str, AgentLaunchProfile] = field(default_factory=dict)
     _enrolled: set[str] = field(default_factory=set)
     _told: set[str] = field(default_factory=set)
@@ -52,7 +54,10 @@ class LocalProfiles:
         recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
         # Nobody has chosen the profile of such a job, so one of that name here would be a guess.
         waiting = [job for job in waiting if job.kind not in MACHINE_KINDS]
-        chosen = [job.profile for job in waiting if job.is_personal]
+        # A connected runner comes first: a profile of its name that has never run here may lack its wrapper.
+        chosen = [
+            job.profile for job in waiting if job.is_personal and (job.obstacle or job.subject in self.own_subjects)
+        ]
         for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(offers)]:
             own_jobs = [job for job in waiting if job.profile == name]
             try:

@@ -26,6 +26,9 @@ if TYPE_CHECKING:
 POLL_INTERVAL_SECONDS = 2.0
 HURRIED_POLL_SECONDS = 0.25
 """The pause between two requests of a runner that is about to end."""
+OUTAGE_POLL_SECONDS = 0.5
+MAX_OUTAGE_SECONDS = 30
+"""How long a request for jobs is repeated while no job runs. That is enough for a restart or a new leader."""
 MAX_WAIT_FOR_COMING_JOB_SECONDS = 180
 SHUTDOWN_TIMEOUT_SECONDS = 10
 _OLD_BOT_MESSAGE = "The bot is older than this runner, and gives it no tests, pins or reviews of plans: upgrade it."
@@ -67,14 +70,14 @@ class JobLoop:
         """Do jobs until this is cancelled, which stops them."""
         try:
             while True:
-                self._has_news.clear()
-                if not await self.take_job():
-                    await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
+                with suppress(Outage):  # The process learns of it from its other calls.
+                    if not await self.take_job():
+                        await self._wait_for_jobs(POLL_INTERVAL_SECONDS)
         finally:
             await self._stop_jobs()
 
     async def run_until_idle(self, *, waits_for_coming: bool = False) -> bool:
-        """Do jobs until none runs and none is due, and return whether there was one."""
+        """Do jobs until none runs and none is due, and return whether there was one. Raises Outage."""
         has_worked = False
         deadline = time.monotonic() + MAX_WAIT_FOR_COMING_JOB_SECONDS
         try:
@@ -97,16 +100,28 @@ class JobLoop:
             await self._bot.call(TAKE_JOB, TakeJob(runner=self._request.runner, stays=self._request.stays))
 
     async def take_job(self) -> bool:
-        """Ask for a job once, and return whether one has begun."""
+        """Ask for one job, and return whether it has begun. Raises Outage if the bot stays silent."""
+        deadline = time.monotonic() + MAX_OUTAGE_SECONDS
+        while True:
+            try:
+                return self._start_job(await self._ask_for_job())
+            except Outage:
+                if not self._tasks and time.monotonic() >= deadline:
+                    raise
+            await self._wait_for_jobs(OUTAGE_POLL_SECONDS)
+
+    async def _ask_for_job(self) -> TakeResult:
+        self._has_news.clear()
         offers = await self._profiles.list_offers(self.waiting)
         request = replace(self._request, profiles=tuple(offers), held=tuple(self._tasks))
         try:
-            answer = await self._bot.call_if_offered(TAKE_JOB, request)
-        except Outage:  # The process learns from its other calls that the bot refuses it.
-            return False
-        if answer is None:
-            self._tell_once(_OLD_BOT_MESSAGE)
-            answer = TakeResult()
+            return await self._bot.call(TAKE_JOB, request)
+        except (Misconfigured, UserMistake) as refusal:
+            is_bot_old = "has no method" in str(refusal)
+            self._tell_once(_OLD_BOT_MESSAGE if is_bot_old else f"The bot gives this runner no jobs: {refusal}")
+            return TakeResult()
+
+    def _start_job(self, answer: TakeResult) -> bool:
         if job := answer.job:
             self._tasks[job.lease] = asyncio.create_task(self._do_job(job))
             return True
@@ -127,8 +142,14 @@ class JobLoop:
             self._tasks.pop(lease).result()
 
     async def _stop_jobs(self) -> None:
-        await cancel_and_wait(*self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS)
+        if not self._tasks:
+            return
+        stopping = asyncio.create_task(cancel_and_wait(*self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS))
         self._tasks.clear()
+        while not stopping.done():
+            # The loop is ending already, and its jobs must still end their agents and report what those have used.
+            with suppress(asyncio.CancelledError):
+                await asyncio.wait([stopping])
 
     async def _do_job(self, job: LeasedJob) -> None:
         session = JobSession(self._bot, job, self._memories.setdefault((job.kind, job.subject), {}))

@@ -1,0 +1,113 @@
+"""The loop of jobs says why it gets none, and ends its jobs in order."""
+
+import asyncio
+from contextlib import nullcontext
+from types import SimpleNamespace
+
+import pytest
+
+from bot.errors import Outage, UserMistake
+from bot.features.runs.jobs.arguments import JobOrder, LeasedJob, ReportResult, TakeJob, TakeResult, WaitingJob
+from bot.features.runs.operations import REPORT_JOB
+from bot.runner.connection import BotConnection
+from bot.runner.folder import Folder
+from bot.runner.jobs import loop
+from bot.runner.jobs.kinds import verdicts
+from bot.runner.jobs.local import LocalProfiles
+from bot.system.tasks import cancel_and_wait, wait_for
+
+pytestmark = pytest.mark.anyio
+
+JOB = LeasedJob(lease="1", kind="verdicts", subject="shop/api#2", profile="kilo", order=JobOrder(1, {}))
+
+
+class ScriptedBot(BotConnection):
+    """Answers the requests for jobs with ``answers``, of which it repeats the last."""
+
+    def __init__(self, *answers):
+        self.answers = [*answers]
+        self.reports = []
+
+    async def call(self, operation, params, token=""):
+        if operation is REPORT_JOB:
+            self.reports.append(params)
+            return ReportResult(may_go_on=True)
+        answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
+        if isinstance(answer, Exception):
+            raise answer
+        return answer
+
+
+class NoProfiles:
+    async def list_offers(self, waiting):
+        return []
+
+    def open_parts(self, profile):
+        return nullcontext(SimpleNamespace(gather_secrets=lambda: SimpleNamespace(mask=str)))
+
+
+def build_loop(bot, tell=print):
+    return loop.JobLoop(bot, NoProfiles(), TakeJob(runner="laptop"), tell)
+
+
+@pytest.mark.parametrize(
+    ("refusal", "words"), [("shop/api#7 is unknown", "shop/api#7 is unknown"), ("ecos has no method x", "is older")]
+)
+async def test_refusal_of_the_bot_is_told_once(refusal, words):
+    told = []
+    jobs = build_loop(ScriptedBot(UserMistake(refusal)), told.append)
+
+    assert [await jobs.run_until_idle() for _ in range(2)] == [False, False]
+
+    assert [words in sentence for sentence in told] == [True]
+
+
+async def test_command_waits_out_a_short_outage_but_not_a_bot_that_has_ended(monkeypatch):
+    monkeypatch.setattr(loop, "OUTAGE_POLL_SECONDS", 0)
+    assert not await build_loop(ScriptedBot(Outage("no leader"), TakeResult())).run_until_idle()
+    monkeypatch.setattr(loop, "MAX_OUTAGE_SECONDS", 0)
+
+    with pytest.raises(Outage, match="no bot runs"):
+        await wait_for(build_loop(ScriptedBot(Outage("no bot runs"))).run_until_idle(), 2)
+
+
+async def test_job_cleans_up_and_reports_its_use_however_often_its_loop_is_cancelled(monkeypatch):
+    has_begun = asyncio.Event()
+    steps = []
+
+    async def run_job(session):
+        has_begun.set()
+        try:
+            await asyncio.Event().wait()
+        finally:
+            await asyncio.sleep(0.05)
+            steps.append("cleaned up")
+
+    monkeypatch.setattr(verdicts, "run_job", run_job)
+    bot = ScriptedBot(TakeResult(JOB), TakeResult())
+    task = asyncio.create_task(build_loop(bot).run_until_idle())
+    await has_begun.wait()
+
+    await cancel_and_wait(task, repeat_seconds=0.001)
+
+    assert (steps, [report.is_last for report in bot.reports]) == (["cleaned up"], [True])
+
+
+@pytest.mark.parametrize(
+    ("obstacle", "own_subjects", "offered"), [("no-runner", (), ["kilo"]), ("", (), []), ("", ("draft",), ["kilo"])]
+)
+async def test_profile_that_has_never_run_here_does_not_compete_with_a_connected_runner(
+    tmp_path, monkeypatch, obstacle, own_subjects, offered
+):
+    monkeypatch.setattr(LocalProfiles, "_enroll", lambda *_: asyncio.sleep(0))
+    profiles = LocalProfiles(
+        environment={"HOME": str(tmp_path)},
+        folder=Folder(tmp_path),
+        bot=ScriptedBot(),
+        open_runner_parts=nullcontext,
+        tell=print,
+        own_subjects=own_subjects,
+    )
+    job = WaitingJob(kind="planning", subject="draft", profile="kilo", is_personal=True, obstacle=obstacle)
+
+    assert [offer.name for offer in await profiles.list_offers([job])] == offered
