@@ -28,6 +28,8 @@ MAX_UNLEASED_CHECKS = 180
 """For how many checks a runner of an earlier release, which is silent while it works, is taken to be at a job."""
 MAX_LOST_RUNNERS = 2
 """How often a posted job goes to another runner. It may be the job that kills them."""
+MAX_FAULTS = 6
+"""After this many tries in a row that end with a fault, a runner is no longer counted on for a job. It tries on."""
 MIN_PAUSE = Duration(5_000)
 MAX_PAUSE = Duration(300_000)
 
@@ -56,6 +58,8 @@ class Lease:
 class _LastTry:
     version: str
     repeats: int
+    faults: int
+    """How many tries in a row have ended with a fault."""
     ended_at: Instant
 
 
@@ -138,16 +142,36 @@ class JobBoard:
         connection = self._connections.get(taker.key)
         return connection.last_tries if connection else {}
 
+    def _find_last_try(self, taker: Taker, job: Job) -> _LastTry | None:
+        last = self._get_last_tries(taker).get(job.key)
+        return last if last and (last.version == job.version or job.is_retry) else None
+
+    def _find_obstacle(self, job: Job, taker: Taker) -> JobObstacle | None:
+        return find_job_obstacle(job, taker) or (JobObstacle.FAULTS if self._keeps_failing(taker, job) else None)
+
+    def _keeps_failing(self, taker: Taker, job: Job) -> bool:
+        last = self._find_last_try(taker, job)
+        return last is not None and job.pause is None and last.faults >= MAX_FAULTS
+
+    def sort_by_last_try(self, jobs: Iterable[Job], takers: Sequence[Taker]) -> list[Job]:
+        """Put the jobs that ``takers`` have tried last at the end, or those with short pauses would starve the rest."""
+
+        def find_end_of_last_try(job: Job) -> int:
+            return max((last.ended_at for taker in takers if (last := self._find_last_try(taker, job))), default=0)
+
+        return sorted(jobs, key=find_end_of_last_try)
+
     def find_lease(self, subject: str) -> Lease | None:
         return next((lease for lease in self.leases.values() if lease.job.subject == subject), None)
 
     def explain_wait(self, job: Job) -> JobObstacle | None:
         """Return what the connected runner that comes closest lacks for ``job``, or None if one has it or may."""
-        if (lease := self.find_lease(job.subject)) and not lease.is_lost:
+        lease = self.find_lease(job.subject)
+        if lease and not (lease.is_lost or self._keeps_failing(lease.taker, job)):
             return None
         if (job.key, job.version) in self._unleased_checks:
             return None
-        obstacles = {find_job_obstacle(job, taker) for taker in self.takers}
+        obstacles = {self._find_obstacle(job, taker) for taker in self.takers}
         if None in obstacles:
             return None
         return next((obstacle for obstacle in reversed(JobObstacle) if obstacle in obstacles), JobObstacle.NO_RUNNER)
@@ -159,18 +183,16 @@ class JobBoard:
         if any((lease.job.kind, lease.taker.agent) == (job.kind, taker.agent) for lease in self.leases.values()):
             return False
         owners = (other for other in self.takers if other.agent in job.owners)
-        if taker.agent not in job.owners and any(find_job_obstacle(job, owner) is None for owner in owners):
+        if taker.agent not in job.owners and any(self._find_obstacle(job, owner) is None for owner in owners):
             return False
-        last = self._get_last_tries(taker).get(job.key)
-        if last is None or (last.version != job.version and not job.is_retry):
+        if (last := self._find_last_try(taker, job)) is None:
             return True
         pause = job.pause or compute_backoff(MIN_PAUSE, last.repeats, MAX_PAUSE)
         return not 0 <= now - last.ended_at < pause
 
     def has_failed(self, taker: Taker, job: Job) -> bool:
         """Return whether ``taker`` has tried ``job`` in vain. A job with a fixed pause only waits for something."""
-        last = self._get_last_tries(taker).get(job.key)
-        return last is not None and job.pause is None and (last.version == job.version or job.is_retry)
+        return job.pause is None and self._find_last_try(taker, job) is not None
 
     def add_lease(self, lease: Lease) -> None:
         self.leases[lease.token] = lease
@@ -179,13 +201,16 @@ class JobBoard:
     def remove_lease(self, lease: Lease) -> None:
         self.leases.pop(lease.token, None)
 
-    def end_try(self, lease: Lease, now: Instant) -> None:
+    def end_try(self, lease: Lease, now: Instant, *, has_fault: bool = False) -> None:
         """End ``lease`` for its runner. If the job is not done, that runner pauses before its next try."""
         self.remove_lease(lease)
         last_tries = self._get_last_tries(lease.taker)
         last = last_tries.get(lease.job.key)
-        repeats = last.repeats + 1 if last and last.version == lease.job.version else 0
-        last_tries[lease.job.key] = _LastTry(lease.job.version, repeats, now)
+        if last is None or last.version != lease.job.version:
+            last_tries[lease.job.key] = _LastTry(lease.job.version, 0, int(has_fault), now)
+        else:
+            faults = last.faults + 1 if has_fault else 0
+            last_tries[lease.job.key] = _LastTry(lease.job.version, last.repeats + 1, faults, now)
 
     def mark_lost(self, lease: Lease) -> None:
         """Take ``lease`` from a runner that is gone, so that its job goes to another."""

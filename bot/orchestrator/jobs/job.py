@@ -62,6 +62,8 @@ class Job:
     """Whether even an owner's token must have been granted all jobs."""
     is_personal: bool = False
     """Whether a person has chosen the owner's agent, so that no other may stand in."""
+    needs_owner: bool = False
+    """Whether it is about the owner's machine, so that not even a profile of the same name elsewhere will do."""
     is_review: bool = False
     """Whether the reviewer of the taker's profile does the job."""
     code: tuple[CodeOrigin, ...] = ()

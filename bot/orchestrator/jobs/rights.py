@@ -35,7 +35,9 @@ def _is_there_for(job: Job, taker: Taker) -> bool:
         return False
     if job.is_review and (taker.reviewer is None or taker.plan not in (None, job.item)):
         return False
-    return not job.is_personal or taker.agent in job.owners or taker.profile in job.owners
+    if taker.agent in job.owners:
+        return True
+    return not job.needs_owner and (not job.is_personal or taker.profile in job.owners)
 
 
 def _may_run_unwrapped(origin: CodeOrigin, job: Job, taker: Taker) -> bool:

@@ -20,6 +20,8 @@ class JobObstacle(StrEnum):
     REPOSITORIES = "repositories"
     WRAPPER = "wrapper"
     COMMANDS = "commands"
+    FAULTS = "faults"
+    """The runner may take the job, but each of its tries ends with a fault."""
 
 
 @dataclass(frozen=True, slots=True)

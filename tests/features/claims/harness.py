@@ -150,7 +150,7 @@ class AgentHarness(ReplicaHarness):
         self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
         self.claims, self.staffing = services.claims, services.staffing
         self.preflight = services.preflight
-        self.reports = services.runs.reports
+        self.reports, self.job_service = services.runs.reports, services.runs.jobs
         self.collect_live_facts = services.runs.collect_live_facts
 
     def start_call(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":

@@ -6,6 +6,7 @@ import pytest
 
 from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
+from bot.errors import UserMistake
 from bot.features.preflight.jobs import BaseState, BaseTestResult, MachineOrder, MachineReport, SearchResult
 from bot.features.preflight.report import (
     BaseTest,
@@ -17,8 +18,8 @@ from bot.features.preflight.report import (
     SearchRequest,
 )
 from bot.features.preflight.reported import MAX_ROWS, MAX_TEXT_CHARS, limit_size, select_rows
-from bot.features.runs.arguments import Next
-from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob
+from bot.features.runs.arguments import Enroll, Next
+from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob, TakeResult
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
@@ -112,6 +113,18 @@ def test_warning_about_a_base_is_looked_at_again_until_its_cause_has_gone():
 
 
 @pytest.mark.slow
+def test_other_token_with_a_profile_of_the_same_name_learns_nothing_of_a_base_test():
+    harness = RunHarness()
+    check(harness)
+    do_job(harness, REPORT)
+    do_job(harness, FAILED)
+    harness.wait(60_000)
+    request = TakeJob(runner="far", profiles=(OfferedProfile(name="ada", kinds=("base_test",)),))
+
+    assert harness.run(harness.request(replace(GRANTED, name="bob"), request)) == TakeResult()
+
+
+@pytest.mark.slow
 def test_runner_that_has_gone_leaves_its_report_but_no_running_test():
     harness = RunHarness()
     check(harness)
@@ -155,3 +168,16 @@ def test_line_with_a_control_character_is_offered_to_nobody():
 
     assert search.fault
     assert not search.lines.test
+
+
+@pytest.mark.slow
+def test_only_the_terminal_searches_a_repository_that_ecos_does_not_follow():
+    harness = RunHarness()
+    with pytest.raises(UserMistake, match="does not follow"):
+        harness.ask(SearchRequest("start", "kilo", "acme/other"))
+    harness.ask(SearchRequest("start", "kilo", "acme/other", is_done_by_caller=True))
+    harness.wait(15_000)
+
+    assert take_job(harness) is None
+    harness.ask(Enroll("kilo"))
+    assert take_job(harness, OPERATOR_GRANT).order.content == {"repository": "acme/other"}

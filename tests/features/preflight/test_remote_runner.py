@@ -9,13 +9,18 @@ from dataclasses import replace
 import pytest
 
 from bot.api.rpc.caller import BotAddress
-from bot.features.preflight.jobs import MachineOrder
+from bot.features.preflight.jobs import BaseState, MachineOrder
 from bot.features.preflight.operations import BASE_TESTS, CHECK, SEARCH
-from bot.features.preflight.report import PreflightRequest, Problem, SearchRequest
+from bot.features.preflight.report import BaseTest, PreflightRequest, Problem, SearchRequest
 from bot.features.preflight.texts import describe_finding
+from bot.features.runs.jobs.arguments import JobOrder, LeasedJob
 from bot.messaging.jsonrpc import Nothing
+from bot.record.plain import to_plain
 from bot.runner.connection import BotConnection
+from bot.runner.jobs.kinds import base_test
 from bot.runner.jobs.kinds.preflight import check_machine
+from bot.runner.jobs.session import JobSession
+from bot.runner.testing.base_results import digest_conditions, fetch_default_branch
 from bot.vocabulary import Duration
 from tests.end_to_end.process import ecos
 from tests.runner.planning_harness import PLAN, open_planner
@@ -58,6 +63,19 @@ async def test_remote_runner_checks_its_machine_and_tests_the_base_only_with_the
     log_files = await asyncio.to_thread(list, planner.lab.folder.rglob("ledger*"))
     assert log_files
     assert not any(b"no luck" in file.read_bytes() for file in log_files if file.is_file())
+
+
+async def test_repeated_look_at_a_failing_base_asks_only_git(planner, monkeypatch):
+    parts = planner.machine.parts
+    base = await fetch_default_branch(parts, "shop/api")
+    test = BaseTest(parts.profile.name, "shop/api", base.branch, "failed")
+    order = JobOrder(1, to_plain(BaseState(test, digest_conditions(parts.profile, "shop/api", base.commit))))
+    session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {})
+    session.parts = parts
+    await base_test.run_job(session)
+    monkeypatch.setattr(parts.pulls.github, "send", lambda call: pytest.fail(f"GitHub was asked for {call.path}"))
+
+    await base_test.run_job(session)
 
 
 @pytest.mark.parametrize("options", [("--jobs",), ()])

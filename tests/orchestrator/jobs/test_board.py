@@ -4,7 +4,9 @@ import pytest
 
 from bot.orchestrator.jobs.board import (
     MAX_ABSENT_CHECKS,
+    MAX_FAULTS,
     MAX_LOST_RUNNERS,
+    MAX_PAUSE,
     MAX_SILENT_CHECKS,
     MIN_PAUSE,
     JobBoard,
@@ -123,6 +125,28 @@ def test_pause_ends_when_the_job_is_done(listed, is_turn):
 )
 def test_wait_is_explained_by_the_runner_that_comes_closest(connected, leases, obstacle):
     assert build_board(*connected, leases=leases).explain_wait(JOB) == obstacle
+
+
+@pytest.mark.parametrize(
+    ("faults", "job", "obstacle"),
+    [
+        ([True] * MAX_FAULTS, JOB, "faults"),
+        ([True] * (MAX_FAULTS - 1), JOB, None),
+        ([True] * MAX_FAULTS + [False], JOB, None),
+        ([True] * MAX_FAULTS, build_job(version="new"), None),
+        ([True] * MAX_FAULTS, build_job(pause=7), None),
+    ],
+)
+def test_owner_that_fails_at_each_try_keeps_trying_but_no_longer_holds_its_job(faults, job, obstacle):
+    board = build_board(ADA)
+    for has_fault in faults:
+        board.end_try(Lease("1", JOB, ADA), NOW, has_fault=has_fault)
+
+    assert board.is_turn_of(ADA, job, NOW + MAX_PAUSE)
+    assert board.is_turn_of(BOB, job, NOW) == bool(obstacle)
+    assert board.explain_wait(job) == obstacle
+    board.add_lease(Lease("2", job, ADA))
+    assert board.explain_wait(job) == obstacle
 
 
 def test_token_does_not_replace_the_operators_runner_of_the_same_name():

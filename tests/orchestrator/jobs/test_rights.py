@@ -31,6 +31,8 @@ WRAPPED_REVIEWER = TakerReviewer("judge", (), has_wrapper=True)
         ({"is_personal": True}, GRANTED, False),
         ({"is_personal": True}, OPERATORS, False),
         ({"is_personal": True}, GRANTED | {"profile": "ada"}, True),
+        ({"needs_owner": True}, {}, True),
+        ({"needs_owner": True}, GRANTED | {"profile": "ada"}, False),
     ],
 )
 def test_runner_gets_only_the_jobs_that_it_asks_for_and_never_stands_in_for_a_chosen_profile(job, taker, is_there):

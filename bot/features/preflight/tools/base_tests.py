@@ -79,7 +79,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
             kind=self.name,
             subject=subject,
             owners=(agent,),
-            is_personal=True,
+            needs_owner=True,
             needs_grant=True,
             repos=frozenset([repo]),
             own_repos=frozenset([repo]),

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from functools import partial
 
 from bot.api.caller import Caller
+from bot.errors import UserMistake
 from bot.features.preflight.jobs import COMMAND_SEARCH_KIND, SearchOrder, SearchResult, name_search
 from bot.features.preflight.report import CommandSearch, SearchRequest
 from bot.features.preflight.texts import describe_search
@@ -15,6 +16,7 @@ from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, Readiness, Taker
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.record.draft import CrewFault
+from bot.vocabulary import RepoId
 
 _FAULTS = {
     CrewFault.AGENT_PAUSED: "{name} is paused: `ecos run resume {name}` ends the pause",
@@ -49,24 +51,31 @@ class CommandSearches:
         return (self._searches[subject],) if subject in self._searches else ()
 
     def _start_search(self, subject: str, request: SearchRequest, caller: Caller) -> None:
-        repository = resolve_repository(request.repository, caller.state)
+        name, repos = request.repository, frozenset[RepoId]()
+        try:
+            repository = resolve_repository(name, caller.state)
+            name, repos = str(repository.name), frozenset([repository.id])
+        except UserMistake:
+            if not request.is_done_by_caller:  # A terminal may prepare a repository that ecos does not follow yet.
+                raise
         job = Job(
             kind=COMMAND_SEARCH_KIND,
             subject=subject,
             owners=(validate_profile_name(request.profile),),
             is_personal=True,
+            needs_owner=not repos,
             needs_grant=True,
-            repos=frozenset([repository.id]),
-            own_repos=frozenset([repository.id]),
+            repos=repos,
+            own_repos=repos,
             readiness=Readiness.RESERVED if request.is_done_by_caller else Readiness.READY,
             # A person who asks again need not wait for the pause between two tries.
             version=str(caller.ports.now()),
         )
-        self._searches[subject] = CommandSearch(request.profile, str(repository.name))
+        self._searches[subject] = CommandSearch(request.profile, name)
         self._jobs[subject] = OneResultJob(
             self._board,
             job,
-            SearchOrder(str(repository.name)),
+            SearchOrder(name),
             SearchResult,
             on_result=partial(self._record_result, request),
             on_failure=partial(self._record_failure, request),

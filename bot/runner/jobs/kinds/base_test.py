@@ -1,15 +1,21 @@
 """Tests a default branch for a preflight, or looks whether the cause of a known problem may have gone."""
 
 import asyncio
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from bot.errors import EcosError
 from bot.features.preflight.jobs import BaseState, BaseTestResult
 from bot.features.preflight.report import BaseTest
 from bot.features.runs.jobs.arguments import MACHINE_PROFILE
+from bot.runner.github.pulls import RemoteRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import digest_conditions, fetch_default_branch, has_base_commands, run_base_test
+
+
+@dataclass(slots=True)
+class _LastLook:
+    remote: RemoteRepository | None = None
 
 
 async def run_job(session: JobSession) -> None:
@@ -25,7 +31,14 @@ async def run_job(session: JobSession) -> None:
         if not has_base_commands(parts.profile, repository):
             await session.report(BaseTestResult(None))
             return
+        last_look = session.recall(_LastLook)
+        if (remote := last_look.remote) and not known.test.is_running:
+            # Ask git alone, since hours of looks would use up the rate limit of GitHub's API.
+            commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.default_branch)
+            if digest_conditions(parts.profile, repository, commit) == known.conditions:
+                return
         base = await fetch_default_branch(parts, repository)
+        last_look.remote = base.remote
         conditions = digest_conditions(parts.profile, repository, base.commit)
         if conditions != known.conditions:
             known = BaseState(BaseTest(known.test.profile, repository, base.branch, is_running=True), conditions)

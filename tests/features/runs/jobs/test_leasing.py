@@ -12,8 +12,9 @@ from bot.features.preflight.jobs import BASE_TEST_KIND, COMMAND_SEARCH_KIND, PRE
 from bot.features.runs import arguments as runs
 from bot.features.runs.drop_arguments import DropIssue, ReportRevert
 from bot.features.runs.jobs.arguments import OfferedProfile, ReportResult, TakeJob, TakeResult
+from bot.features.runs.service.jobs.kind import JobKind
 from bot.features.runs.service.jobs.table import JOB_KINDS
-from bot.orchestrator.jobs.job import Readiness
+from bot.orchestrator.jobs.job import Job, Readiness
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.record.draft import CrewFault
 from bot.record.plain import to_plain
@@ -22,6 +23,7 @@ from bot.record.readings import PLANNING_KIND
 from bot.runner.jobs import kinds
 from bot.state.feature_tables.attempts import Usage
 from bot.state.feature_tables.drops import DROPS, DropStage
+from bot.state.feature_tables.job_waits import JOB_WAITS
 from bot.vocabulary import IssueId
 from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.jobs.harness import ADA, GRANTED_ADA, GRANTED_BOB, GRANTED_RENO, REVIEWER, JobHarness
@@ -50,6 +52,29 @@ def test_every_kind_of_job_has_a_module_that_does_it():
     }
     for name in names:
         assert iscoroutinefunction(import_module(f"{kinds.__name__}.{name}").run_job)
+
+
+class _EndlessJobs(JobKind):
+    name = "pin"
+    pause = 1_000
+
+    def list_jobs(self, view):
+        return [Job(kind=self.name, subject=subject, owners=(PROFILE,), pause=self.pause) for subject in "abc"]
+
+    async def build_order(self, caller, lease):
+        return {}
+
+
+def test_jobs_that_are_due_again_and_again_do_not_starve_a_later_one(harness):
+    harness.job_service.add_kind(_EndlessJobs)
+    subjects = ""
+    for _ in range(5):
+        job = harness.take_job()
+        subjects += job.subject
+        harness.report_job(job, is_last=True)
+        harness.wait(_EndlessJobs.pause)
+
+    assert subjects == "abcab"
 
 
 def test_token_needs_the_grant_and_all_repositories_and_hears_nothing_of_a_job_without_them(harness):
@@ -219,6 +244,19 @@ def test_revert_goes_to_the_token_of_its_agent_or_else_to_a_granted_one_and_coun
     assert harness.report_job(lost, OWN_TOKEN, result=result) == REFUSED
     assert [harness.report_job(job, GRANTED_ADA, result=result).is_recorded for _ in range(2)] == [True, False]
     assert DROPS.of(harness.state)[harness.get_item_id(harness.issue)].stage is DropStage.OUT
+
+
+def test_job_of_a_runner_that_reports_only_faults_becomes_the_persons_turn(harness):
+    harness.join(harness.job())
+    harness.ask(DropIssue(harness.issue, confirm=True))
+    harness.settle()
+
+    for _ in range(40):
+        if job := harness.take_job():
+            harness.report_job(job, is_last=True, fault="the disk is full")
+        harness.wait(15_000)
+
+    assert [wait.obstacle for wait in JOB_WAITS.of(harness.state).values()] == ["faults"]
 
 
 def test_runner_pauses_after_a_try_without_a_result_unless_it_is_started_again(harness):

@@ -54,7 +54,7 @@ class JobService:
         if request.stays:
             await renew_offers(self.calls, caller, request.runner, takers)
         jobs = [job for job in self.list_jobs(caller) if not request.only or job.subject in request.only]
-        for job in jobs:
+        for job in self.board.sort_by_last_try(jobs, takers):
             for taker in takers:
                 with suppress(Outage):  # The runner asks again, and other jobs need not wait.
                     if leased := await self.lease_job(caller, job, taker, self.calls.salt().hex()[-16:]):
@@ -163,7 +163,7 @@ class JobService:
         if posted and is_paused:
             posted.end(CrewFault.AGENT_PAUSED)
         if report.is_last:
-            self.board.end_try(lease, caller.ports.now())
+            self.board.end_try(lease, caller.ports.now(), has_fault=bool(report.fault))
             if posted:
                 posted.end(CrewFault.AGENT_FAILED if report.fault else CrewFault.AGENT_STOPPED, report.fault)
         if report.is_last or is_paused or not kind.is_wanted(agent, lease):
