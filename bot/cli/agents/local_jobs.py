@@ -12,7 +12,7 @@ from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.errors import Misconfigured
-from bot.features.runs.jobs.arguments import TakeJob, WaitingJob
+from bot.features.runs.jobs.arguments import TakeJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -87,15 +87,14 @@ class LocalJobs:
         async with aclosing(self.bot):
             await self.loop.run()
 
-    def do_due_jobs(self) -> tuple[WaitingJob, ...]:
-        """Do the jobs that are due now, and return those that still wait. Raises Outage."""
+    def do_due_jobs(self) -> None:
+        """Do the jobs that are due now. Raises Outage."""
 
         async def run_until_idle() -> None:
             async with aclosing(self.bot):
                 await self.loop.run_until_idle()
 
         asyncio.run(run_until_idle())
-        return self.loop.waiting
 
     def close(self) -> None:
         """Tell the bot that this process takes no more jobs."""
@@ -110,7 +109,7 @@ class LocalJobs:
 @contextmanager
 def do_own_jobs(
     environment: Mapping[str, str], tell: Callable[[str], None], subjects: Iterable[str]
-) -> Iterator[Callable[[], object]]:
+) -> Iterator[Callable[[], None]]:
     """Yield a function that does the due jobs for ``subjects``, as far as this machine can. Sign off at the end."""
     try:
         jobs = LocalJobs(environment, tell, only=subjects)

@@ -226,7 +226,7 @@ def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
 
 
 def _follow_merge(
-    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, do_due_jobs: Callable[[], object]
+    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, do_due_jobs: Callable[[], None]
 ) -> MergeList:
     """Poll the bot and print each change of the merge until it ends or lacks a runner. Return the last state."""
     printed = set[str]()
@@ -246,9 +246,7 @@ def _follow_merge(
         time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _prepare_jobs(
-    environment: Mapping[str, str], merge_list: MergeList
-) -> AbstractContextManager[Callable[[], object]]:
+def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> AbstractContextManager[Callable[[], None]]:
     """Return what does the tests and pins of a request on this machine, if it may have any."""
     if not any(row.pins or row.tester for row in merge_list.pulls):
         return nullcontext(lambda: None)
