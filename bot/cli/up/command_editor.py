@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from hashlib import sha256
 
 from bot.cli.agents.run_control import locate_runner_folder
-from bot.cli.agents.run_tests import ProposedTests, fetch_test_proposals, load_likely_profiles
+from bot.cli.agents.run_tests import fetch_test_proposals, load_likely_profiles
 from bot.cli.terminal import Terminal
 from bot.features.preflight.report import CommandChange, CommandOffer
-from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
+from bot.runner.profiles.proposed_tests import ProposedTests
 from bot.runner.profiles.saved_commands import save_change
 from bot.vocabulary import RepoName
 
@@ -41,8 +41,7 @@ def _accept_offer(terminal: Terminal, repositories: Sequence[str], version: str)
     proposals = _fetch_proposals(terminal, repositories)
     if _build_offer(terminal, proposals).version != version:
         return False
-    for name, steps in proposals.steps.items():
-        add_accepted_commands(name, steps, terminal.environment)
+    proposals.accept(terminal.environment)
     return True
 
 

@@ -1,0 +1,120 @@
+"""Gathers the proposed commands of several repositories, and says why one gets none."""
+
+import asyncio
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager
+from dataclasses import dataclass, field, replace
+from functools import cache, partial
+
+from bot.errors import Outage
+from bot.github.port import GitHub
+from bot.runner.agents.accepted_tests import add_accepted_commands
+from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests, locate_accepted_tests
+from bot.runner.agents.usable_programs import is_program_usable
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.profiles.command_proposals import fetch_proposal
+from bot.toolchains.proposals.selection import CommandList, Selection
+from bot.vocabulary import RepoName
+
+GitHubOpener = Callable[[], AbstractAsyncContextManager[GitHub]]
+
+
+@dataclass(slots=True)
+class ProposedTests:
+    """The commands that ecos proposes for some repositories, and the repositories that get none."""
+
+    steps: dict[str, RepositorySteps] = field(default_factory=dict)
+    """The commands that each repository would get in addition to those that are accepted."""
+    unfitting: list[str] = field(default_factory=list)
+    """The repositories that have no tests which the installed programs can run."""
+    unreadable: dict[str, Outage] = field(default_factory=dict)
+    settled: dict[str, str] = field(default_factory=dict)
+    """The repositories that need no proposal, each with a sentence that says why."""
+    notes: list[str] = field(default_factory=list)
+    """Sentences that say what the proposed commands will not do."""
+
+    def describe_gaps(self) -> list[str]:
+        """Return sentences that say which repositories get no proposal, and why."""
+        sentences = [f"{name} cannot be read: {outage}" for name, outage in self.unreadable.items()]
+        if self.unfitting:
+            sentences.append(
+                f"No test command fits both the files of {', '.join(self.unfitting)} and the programs on the PATH. "
+                f"`ecos run tests {self.unfitting[0]} --ask-agent` lets your agent find some, "
+                "and --test gives your own."
+            )
+        return sentences
+
+    def accept(self, environment: Mapping[str, str]) -> None:
+        """Add the proposed commands to the accepted ones. Raises Misconfigured."""
+        for name, steps in self.steps.items():
+            add_accepted_commands(name, steps, environment)
+
+
+def propose_tests(
+    repositories: Sequence[RepoName],
+    profiles: Sequence[AgentLaunchProfile],
+    environment: Mapping[str, str],
+    open_github: GitHubOpener,
+) -> ProposedTests:
+    """Propose further commands for ``repositories``, by their files on GitHub and the installed programs.
+
+    Raises Outage if GitHub answers for none of them. Call this outside of an event loop.
+    """
+    proposals = ProposedTests()
+    accepted = load_accepted_tests(environment)
+    file = locate_accepted_tests(environment)
+    known: dict[RepoName, CommandList] = {}
+    for repository in repositories:
+        name = str(repository)
+        steps = accepted.get(name.casefold(), RepositorySteps())
+        if steps.test == ():
+            proposals.settled[name] = f"{name} is to run no tests: to get a proposal, remove `test: []` from {file}"
+        else:
+            known[repository] = CommandList(steps.setup or (), steps.test or ())
+    selections = asyncio.run(_fetch_selections(open_github, known, environment)) if known else {}
+    for repository, result in selections.items():
+        name = str(repository)
+        if isinstance(result, Outage):
+            proposals.unreadable[name] = result
+            continue
+        if result.commands.test:
+            proposals.steps[name] = RepositorySteps(result.commands.setup or None, result.commands.test)
+        elif known[repository].test:
+            proposals.settled[name] = f"{name} has a test command already, and ecos finds no other: change it in {file}"
+        else:
+            proposals.unfitting.append(name)
+        proposals.notes += _describe_limits(name, result, profiles)
+    return proposals
+
+
+def _describe_limits(repository: str, selection: Selection, profiles: Sequence[AgentLaunchProfile]) -> Iterator[str]:
+    if selection.missing_programs:
+        yield f"{repository} has checks that need {', '.join(selection.missing_programs)}, which is not on the PATH."
+    for profile in profiles:
+        own_setup = replace(profile, accepted={}).setup_commands_for(repository)
+        if selection.commands.test and not profile.takes_accepted_tests(repository):
+            yield f"The profile {profile.name} has its own `test` for {repository}, and will not run these commands."
+        elif selection.commands.setup and own_setup:
+            yield f"The profile {profile.name} has its own `setup` for {repository}, which runs instead of this one."
+
+
+async def _fetch_selections(
+    open_github: GitHubOpener, accepted: Mapping[RepoName, CommandList], environment: Mapping[str, str]
+) -> dict[RepoName, Selection | Outage]:
+    """Fetch the proposal for each repository, or the reason why it cannot be read."""
+    has_program = cache(partial(is_program_usable, environment=environment))
+
+    async def fetch_or_explain(github: GitHub, repository: RepoName) -> Selection | Outage:
+        try:
+            return await fetch_proposal(github, repository, has_program, accepted[repository])
+        except Outage as outage:
+            return outage
+
+    async with open_github() as github:
+        results = await asyncio.gather(*(fetch_or_explain(github, repository) for repository in accepted))
+    outages = [
+        result for result in results if isinstance(result, Outage) and not isinstance(result, UnreadableRepository)
+    ]
+    if len(outages) == len(results):
+        raise outages[0]
+    return dict(zip(accepted, results, strict=True))
