@@ -75,7 +75,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     listing = MergeListing({}, ())
     described = describe_merge(item, listing, audience, language)
     if may_write and not described.is_running:
-        listing, prediction = await fetch_judged_listing(item, audience, send)
+        listing, prediction = await fetch_judged_listing(item, audience, send, requester=viewer.user)
         described = describe_merge(item, listing, audience, language, prediction=prediction)
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")

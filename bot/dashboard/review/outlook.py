@@ -95,7 +95,7 @@ async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> J
         if not await viewer.has_permission(Permission.WRITE, repo):
             return None
     with suppress(Outage, TimeoutError):
-        fetch = fetch_judged_listing(item, audience, parts.calls.ports.github.send)
+        fetch = fetch_judged_listing(item, audience, parts.calls.ports.github.send, requester=viewer.user)
         return await wait_for(fetch, LISTING_TIMEOUT_SECONDS)
     return None
 

@@ -102,7 +102,7 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
         is_known = item in state.items and audience.can_see_item(item)
         if is_known and await may_merge(written.comment.author, [written.item.id], state, reads):
             listing = await fetch_merge_listing(item, audience, reads)
-            prediction = await fetch_prediction(item, listing, audience, reads, with_history=True)
+            prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
             return (MergeForeseen(item, prediction),), ()
     return (), ()
 

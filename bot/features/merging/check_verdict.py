@@ -54,7 +54,10 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     if shown.mergeable_state == "behind":
         return WAIT if facts.pinned.may_update else Hold(MergeStage.BEHIND)
     if shown.mergeable_state == "blocked":
-        return judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
+        hold = judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
+        # A failed check that is run again may still lift the block.
+        failure = find_check_hold(facts, merge) if hold.note and checks.report.failed else None
+        return failure if failure and failure.is_wait else hold
     if checks.is_contradicted_by(shown.mergeable_state) and not merge.ignores_checks(facts):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
     return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
@@ -81,7 +84,10 @@ def _list_checks_that_may_start(facts: PullFacts, now: Instant) -> list[CheckRes
     if now >= ready_at + MAX_WAIT_FOR_SKIPPED_CHECK:
         return []
     results = facts.checks.results.checks
-    started = {check.key for check in results if check.outcome is not CheckOutcome.SKIPPED or check.began > ready_at}
+    later = [check for check in results if check.began > ready_at]
+    if all(check.is_job for check in later):  # A run of the draft may come to skip a job only afterwards.
+        later = []
+    started = {check.key for check in results if check.outcome is not CheckOutcome.SKIPPED or check in later}
     return [check for check in results if check.key not in started]
 
 

@@ -213,7 +213,7 @@ async def _fetch_listing_for_comment(
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     named = (name_lookup.look_up_mention(mention, audience.where, state) for mention in command.despite_checks_of)
     waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
-    prediction = await fetch_prediction(item, listing, audience, send, waivers=waivers)
+    prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
     listed = MergeListed(
         pulls=listing.pin_pulls(state),
         left_out=listing.left_out,

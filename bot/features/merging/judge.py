@@ -5,6 +5,7 @@
 """
 
 from collections.abc import Iterator, Mapping
+from itertools import takewhile
 
 from bot.features.merging.candidate import WAIT, Hold, MarkReady, Merged, ReadyToMerge, UpdateBranch, Verdict
 from bot.features.merging.check_verdict import (
@@ -12,6 +13,7 @@ from bot.features.merging.check_verdict import (
     find_check_hold,
     judge_merge_state,
     judge_merge_state_in_advance,
+    list_final_failures,
 )
 from bot.features.merging.facts import REQUEST_LIFETIME
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
@@ -71,8 +73,11 @@ def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
 
 def _list_lasting_holds(pull: IssueId, merge: MergeFacts) -> list[Hold]:
     """List the holds of ``pull`` itself that last longer than a moment."""
-    findings = _iter_findings(merge.pulls[pull], merge, minds_related=False)
-    return [hold for hold in findings if isinstance(hold, Hold) and hold != WAIT]
+    facts = merge.pulls[pull]
+    findings = takewhile(lambda found: not isinstance(found, Merged), _iter_findings(facts, merge, minds_related=False))
+    # The wait for pins has no note, although it takes a test, and may take a release.
+    is_at_pins = facts.pin_stage not in (None, PinStage.UNMERGED) and not facts.awaited
+    return [hold for hold in findings if isinstance(hold, Hold) and (hold != WAIT or is_at_pins)]
 
 
 def _find_stops(own_holds: Mapping[IssueId, list[Hold]], merge: MergeFacts) -> dict[IssueId, Hold]:
@@ -239,7 +244,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
             yield _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
         if not (other.is_built_on_unseen_code or merge.request.despite_checks):
             yield _require(other, Reading.CHECKS)
-            if failed := list_check_names(other.checks.report.failed):
+            if failed := list_check_names(list_final_failures(other.checks.report, other.dependency_merged_at)):
                 yield Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
 
 

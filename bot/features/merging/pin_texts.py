@@ -28,13 +28,15 @@ def announce_pins(pins: Iterable[LibraryPin], audience: Audience, language: Lang
     return Markdown(" ").join(sentences)
 
 
-def describe_pin_stage(pull: IssueId, head: str, audience: Audience, language: Language) -> Markdown | None:
+def describe_pin_stage(
+    pull: IssueId, head: str, audience: Audience, language: Language, *, is_foreseen: bool = False
+) -> Markdown | None:
     """Say why ``head`` has not passed without its stand-ins, if all that it builds on is merged."""
     state = audience.state
     stage = find_pin_stage(pull, head, state)
     if stage is None or stage is PinStage.UNMERGED:
         return None
-    if stage is PinStage.DUE and is_held_by_library_branch(pull, state):
+    if stage is PinStage.DUE and is_held_by_library_branch(pull, state) and not is_foreseen:
         return None
     obstacle = find_pin_obstacle(pull, head, state)
     stood_in = [stand_in.pin.repo for stand_in in list_stand_ins(pull, head, state)]
@@ -44,6 +46,7 @@ def describe_pin_stage(pull: IssueId, head: str, audience: Audience, language: L
         libraries=_name_libraries(libraries, audience, language),
         command=(obstacle and obstacle.command and audience.words(obstacle.command)) or "",
         name=str(get_issue_ref(state, pull)),
+        is_foreseen=is_foreseen,
     )
 
 

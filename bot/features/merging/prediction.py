@@ -19,8 +19,10 @@ from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
 
@@ -49,16 +51,18 @@ async def fetch_prediction(
     audience: Audience,
     reads: ReadRound,
     *,
+    requester: Actor | None = None,
     waivers: Waivers | None = None,
-    with_history: bool = False,
+    is_thorough: bool = False,
 ) -> MergePrediction:
     """Predict the merge of ``listing`` from what GitHub shows now. Raises Outage.
 
-    The ``waivers`` are by default those of the request that is under way.
-    Only ``with_history``, which takes many more requests, it names a usual check that has not come.
+    The ``waivers`` are by default those of the request that is under way. If it ``is_thorough``, which takes many
+    more requests, it also names a usual check that has not come, and asks about those around a pull request.
     """
     merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
-    reader = FactReader(merge, audience, reads, with_history=with_history)
+    merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
+    reader = FactReader(merge, audience, reads, with_history=is_thorough)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
 
     async def read_facts(pull: IssueId) -> None:
@@ -66,13 +70,18 @@ async def fetch_prediction(
             await reader.read(pull, reading)
         facts = merge.pulls[pull]
         if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
-            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
-        if with_history or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+            facts = replace(facts, shown=replace(facts.shown, mergeable=False))
+        # One that is not listed would get a request of its own, for the head and base that it has now.
+        merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
+        if pull in listing.pulls:
+            await reader.read(pull, Reading.RIGHTS)
+        if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
             await reader.read(pull, Reading.CHECKS)
 
-    own_pulls = [pull for pull in (*listing.pulls, *(row.pull for row in listing.left_out)) if pull in merge.pulls]
-    await reads.read_ahead([partial(read_facts, pull) for pull in own_pulls])
-    for pull in own_pulls:  # A read ahead hides an outage.
+    own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
+    pulls = [pull for pull in merge.pulls if is_thorough or pull in own_pulls]
+    await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
+    for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
     return MergePrediction(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
@@ -122,7 +131,8 @@ def _collect_facts_one_by_one(
 
 def _pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
     head = audience.state.head_commits.get(pull, "")
-    return PinnedPull(pull, head, "", ready_at=ALREADY_READY, dependents=tuple(sorted(dependents)))
+    may_update = is_open_same_repo_pull(pull, audience.state)
+    return PinnedPull(pull, head, "", may_update=may_update, dependents=tuple(sorted(dependents)))
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

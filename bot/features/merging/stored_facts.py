@@ -21,10 +21,10 @@ from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeRequest, PinnedPull
-from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
+from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
-from bot.vocabulary import Instant, IssueId
+from bot.vocabulary import Instant, IssueId, PinStage
 from bot.work.closing import is_closed_by_github
 
 
@@ -69,7 +69,7 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
             for issue in list_removed_issues(pull, state)
             if audience.is_open(issue) and is_closed_by_github(pull, issue, state)
         ),
-        pin_stage=find_pin_stage(pull, pinned.head, state),
+        pin_stage=_find_pin_stage_for_request(candidate),
         has_unmet_obstacle=bool(list_pin_obstacles(candidate)),
         landings=tuple((merged, landings[merged]) for merged in select_prerequisites(pull, unsettled, audience)),
     )
@@ -97,6 +97,16 @@ def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
         dependency_merged_at=find_last_dependency_merge_time(pull, state),
         dropped=tuple(list_dropped_issues(pull, state)),
     )
+
+
+def _find_pin_stage_for_request(candidate: MergeCandidate) -> PinStage | None:
+    """Return the stage of the candidate's pins, also for a request that is yet to be made, and would try them again."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    stage = find_pin_stage(pinned.pull, pinned.head, state)
+    obstacle = find_pin_obstacle(pinned.pull, pinned.head, state)
+    is_tried_again = stage is PinStage.FAILS and obstacle and obstacle.entry < candidate.request.entry
+    return PinStage.DUE if is_tried_again else stage
 
 
 def _list_stand_in_pulls(candidate: MergeCandidate) -> set[IssueId]:

@@ -249,9 +249,10 @@ def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: La
     """Say where a new request for ``item`` would stop at a pull request, or what it would wait for."""
     if held.note:
         return explain_note(held.note, held.pull, audience, language, item)
-    if held.stage is MergeStage.WAITING:
-        return TEXTS[language].conflicts_unknown()
     head = audience.state.head_commits.get(held.pull, "")
+    if held.stage is MergeStage.WAITING:
+        pins = describe_pin_stage(held.pull, head, audience, language, is_foreseen=True)
+        return pins or TEXTS[language].conflicts_unknown()
     command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
     return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
 

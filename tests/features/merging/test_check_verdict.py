@@ -21,6 +21,7 @@ A = {"names": ["a"]}
 NEEDS_A = {"expected": ["a"], "required": ("a",)}
 INVALID = make_check("a", "failed", lacks_jobs=True)
 FAILURE = make_checks(a="failed", began=ASKED_AT)
+LATE_SKIP = make_check("a", "skipped", NOW, is_job=True)
 MAY_START = wait("checks-running", **A)
 JUST_ASKED = ASKED_AT + 59_999
 OVERDUE = ASKED_AT + 60_000
@@ -97,6 +98,16 @@ CHECKS = {
     "skipped in the draft's last second": ({"checks": skip_on_draft(ready_at=ASKED_AT)}, OVERDUE, MAY_START),
     "not started in two minutes": ({"checks": skip_on_draft(ready_at=NOW - 120_000)}, NOW, None),
     "skipped again": ({"checks": skip_on_draft(make_check("a", "skipped", NOW), ready_at=NOW - 1)}, NOW, None),
+    "job skipped late in the draft's run": (
+        {"checks": make_checks(results=[LATE_SKIP], run="passed", ready_at=NOW - 1)},
+        NOW,
+        MAY_START,
+    ),
+    "job skipped in a run after the draft": (
+        {"checks": make_checks(results=[LATE_SKIP], run="passed", began=NOW, ready_at=NOW - 1)},
+        NOW,
+        None,
+    ),
     "passed after it was skipped": ({"checks": skip_on_draft(make_check("a", "passed"), ready_at=NOW)}, NOW, None),
     "waived": ({"checks": FAILURE, "pinned": {"despite_checks": True}}, NOW, None),
 }

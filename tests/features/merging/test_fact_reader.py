@@ -7,19 +7,22 @@ import pytest
 
 from bot.features.checks.facts import DependenciesWaived
 from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
-from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.listing import fetch_merge_listing
+from bot.features.merging.prediction import fetch_prediction, predict_from_state
 from bot.features.merging.stored_facts import collect_stored_facts
+from bot.features.merging.texts import explain_hold
 from bot.features.merging.tools.service import fetch_judged_listing
+from bot.github.read_round import ReadRound, run_in_turn
 from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
-from bot.vocabulary import IssueId, ItemState, Permission, PinKind, Relation
+from bot.vocabulary import IssueId, ItemState, Language, Permission, PinKind, PinStage, Relation
 from tests.features.merging.canned_harness import (
     HEAD,
     LONG_AGO,
@@ -271,6 +274,65 @@ def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, ver
     desk = CannedDesk(*library, pin(APP), despite_checks=True, answers={"lib/issues/9": show_item(LIB)})
     use_stand_in(desk)
     assert desk.judge(APP) == verdict
+
+
+@pytest.mark.parametrize(
+    ("stage", "words"), [(PinStage.FAILS, "A new request tries it again"), (PinStage.RELEASE, "release lib")]
+)
+def test_pin_that_is_held_up_is_foreseen_as_a_wait(stage, words):
+    desk = CannedDesk()
+    use_stand_in(desk)
+    desk.observe(LIB, ItemState.MERGED, ASKED_AT)
+    desk.put(PULL_TESTS, APP, replace(PULL_TESTS.of(desk.state)[APP], obstacle=PinObstacle(HEAD, stage, NOW)))
+    (held,) = predict_from_state(APP, desk.audience).held
+    assert held.stage is MergeStage.WAITING
+    assert words in explain_hold(held, APP, desk.audience, Language.ENGLISH)
+
+
+def test_pin_that_fails_after_the_request_stops_the_merge():
+    desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), answers={"lib/issues/9": show_item(LIB, state="closed")})
+    use_stand_in(desk)
+    desk.observe(LIB, ItemState.MERGED, ASKED_AT)
+    obstacle = PinObstacle(HEAD, PinStage.FAILS, NOW, entry=desk.request.entry + 1)
+    desk.put(PULL_TESTS, APP, replace(PULL_TESTS.of(desk.state)[APP], obstacle=obstacle))
+    assert desk.judge(APP) == stop("dependency")
+
+
+def predict(desk, item, **options):
+    async def fetch():
+        reads = ReadRound(desk.send, run_in_turn)
+        listing = await fetch_merge_listing(item, desk.audience, reads)
+        return await fetch_prediction(item, listing, desk.audience, reads, **options)
+
+    return {held.pull: held.stage.value for held in asyncio.run(fetch()).held}
+
+
+@pytest.mark.parametrize("is_thorough", [False, True])
+def test_pull_request_that_waits_for_one_around_it_is_not_foreseen_to_stop(is_thorough):
+    desk = CannedDesk(answers={"lib/issues/9": show_item(LIB)})
+    desk.link(APP, LIB)
+    assert predict(desk, APP, is_thorough=is_thorough) == {}
+
+
+@pytest.mark.parametrize(
+    ("shown", "stages"),
+    [
+        ({"mergeable": False}, {LIB: "conflict", APP: "dependency"}),
+        ({"mergeable_state": "blocked"}, {LIB: "protected", APP: "dependency"}),
+        ({"draft": True}, {}),
+        ({"state": "closed", "merged_at": format_time(NOW), "mergeable": None}, {}),
+    ],
+)
+def test_plan_of_a_pull_request_asks_github_about_those_around_it(shown, stages):
+    desk = CannedDesk(answers={PULL: show_pull(**shown), "lib/issues/9": show_item(LIB)})
+    desk.link(APP, LIB)
+    assert predict(desk, APP, is_thorough=True) == stages
+
+
+def test_rule_against_the_requesters_push_is_foreseen():
+    desk = CannedDesk(answers={"lib/rules/branches/main": [{"type": "update"}]})
+    assert predict(desk, LIB) == {}
+    assert predict(desk, LIB, requester=desk.request.by) == {LIB: "protected"}
 
 
 def test_pull_request_needs_the_library_that_stood_in_although_no_dependency_is_stated():

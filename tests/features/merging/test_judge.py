@@ -308,6 +308,7 @@ LEFT_OUT = {
     "fails": ({"checks": FAILING}, False, stop("dependency", "dependent-broken", APP, names=["tests"])),
     "fails despite checks": ({"checks": FAILING}, True, MERGE),
     "fails without its library": ({"checks": FAILING, **IN_JOINT_RUN}, False, MERGE),
+    "failed before another library": ({"checks": FAILING, "dependency_merged_at": NOW}, False, MERGE),
 }
 
 
@@ -339,6 +340,27 @@ def test_merge_of_a_chain_ends_as_its_middle_allows_and_an_unrelated_pull_merges
     middle = make_dependent(dependents=frozenset([SITE]), **facts)
     merge = make_merge(make_library(dependents=(APP, SITE)), middle, make_dependent(SITE, (APP,)), make_pull(OTHER))
     assert list(judge_merge(merge).items()) == list(zip((LIB, APP, SITE, OTHER), (*holds, None), strict=True))
+
+
+REQUIRED_FAILURE = {"state": "blocked", "checks": make_checks(tests="failed", required=("tests",))}
+LACKS_TESTS = stop("protected", "required-checks-failed", names=["tests"])
+LASTING_WAITS = {
+    "required check to run again": ({**REQUIRED_FAILURE, "dependency_merged_at": NOW}, RERUN),
+    "its rerun is waived": ({**REQUIRED_FAILURE, "dependency_merged_at": NOW, "pinned": WAIVED}, LACKS_TESTS),
+    "review missing beside a rerun": (
+        {"state": "blocked", "checks": FAILING, "dependency_merged_at": NOW},
+        stop("protected"),
+    ),
+    "pin waits for a release": ({"pin_stage": PinStage.RELEASE}, WAIT),
+    "pin after its turn": ({"pin_stage": PinStage.DUE, "awaited": (OTHER,), "shown": UNKNOWN}, None),
+    "pin of a library that may be hidden": ({"pin_stage": PinStage.UNMERGED}, None),
+    "merged meanwhile": ({"shown": {"merge_commit": "m", "is_open": False}}, None),
+}
+
+
+@pytest.mark.parametrize(("facts", "hold"), **list_rows(LASTING_WAITS))
+def test_judge_foresees_no_stop_where_the_worker_waits(facts, hold):
+    assert judge_merge(make_merge(make_pull(**facts))) == {LIB: hold}
 
 
 def test_library_names_the_dependent_that_waits_for_its_checks():

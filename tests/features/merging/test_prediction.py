@@ -98,12 +98,10 @@ def read_terminal(desk):
     return free, {pull for pull in free if desk.get_item_id(pull.removeprefix("gerivdb/")) in held}
 
 
-def read_comment(desk):
-    desk.comment_and_settle("anna", desk.plan, "/ecos plan")
-    desk.settle()
-    rows = re.findall(
-        r"^\d+\. .*?/gerivdb/(\w+)/\w+/(\d+)", desk.read_thread().partition("/ecos plan")[2], re.MULTILINE
-    )
+def read_comment(desk, item, marker=r"\d+\."):
+    """Return the pull requests of the reply to ``/ecos plan`` whose line has ``marker``, by default a number."""
+    reply = desk.read_thread(item).partition("/ecos plan")[2]
+    rows = re.findall(rf"^{marker} .*?/gerivdb/(\w+)/\w+/(\d+)", reply, re.MULTILINE)
     return [f"gerivdb/{name}#{number}" for name, number in rows]
 
 
@@ -119,7 +117,9 @@ def test_merge_takes_exactly_what_the_terminal_the_comment_the_page_and_its_list
     desk = RandomPlan(seed).desk
     promised, waiting = read_terminal(desk)
     listed = desk.ask(ListMerge(desk.plan)).pulls
-    assert read_comment(desk) == promised
+    desk.comment_and_settle("anna", desk.plan, "/ecos plan")
+    desk.settle()
+    assert read_comment(desk, desk.plan) == promised
     assert read_page(desk) == promised
     assert [row.item for row in listed if not row.will_stop] == promised
     if not listed:
@@ -130,6 +130,24 @@ def test_merge_takes_exactly_what_the_terminal_the_comment_the_page_and_its_list
     stages = dict(zip((row.item for row in listed), desk.list_stages(), strict=True))
     assert {pull for pull in stages if stages[pull] == "merged"} == {*promised} - waiting
     assert {pull for pull in stages if stages[pull] == "waiting"} >= waiting
+
+
+@pytest.mark.parametrize("seed", mark_long_except(range(100, 124), 100), ids="seed-{}".format)
+def test_pull_requests_around_one_merge_singly_as_its_comment_said(seed):
+    plan = RandomPlan(seed)
+    desk = plan.desk
+    item = plan.dice.choice(sorted(plan.issues))
+    desk.comment_and_settle("anna", item, "/ecos plan")
+    desk.settle()
+    promised = read_comment(desk, item)
+    stages = {}
+    for pull in (*promised, *read_comment(desk, item, "-")):
+        if desk.list_shown(name := pull.removeprefix("gerivdb/")):
+            desk.merge(name)
+            (stages[pull],) = desk.list_stages(name)
+    merged = [pull for pull in stages if stages[pull] == "merged"]
+    assert {*merged} <= {*promised}
+    assert merged == promised or "waiting" in map(stages.get, promised)
 
 
 @pytest.mark.parametrize(("language", "words"), [(Language.ENGLISH, "cannot merge"), (Language.FRENCH, "ne peut pas")])

@@ -120,7 +120,7 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
         item = caller.resolve_item(arguments.item)
         with suppress(Outage):
             listing = await fetch_merge_listing(item, audience, reads)
-            prediction = await fetch_prediction(item, listing, audience, reads, with_history=True)
+            prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
     return JudgedChecks(tuple(map(summaries.get, pulls)), prediction)
 
 
@@ -295,13 +295,13 @@ def _refuse_stray_waivers(waived: Sequence[IssueId], listing: MergeListing, audi
 
 
 async def fetch_judged_listing(
-    item: IssueId, audience: Audience, send: Send, waivers: Waivers | None = None
+    item: IssueId, audience: Audience, send: Send, waivers: Waivers | None = None, *, requester: Actor | None = None
 ) -> JudgedListing:
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
     reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
     listing = await add_caveats(await fetch_merge_listing(item, audience, reads), audience.state, reads)
-    return listing, await fetch_prediction(item, listing, audience, reads, waivers=waivers)
+    return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
 
 
 def _start_round(send: Send) -> ReadRound:
