@@ -5,6 +5,7 @@ The code of a kind is imported only for its first job, so this module must stay 
 
 import asyncio
 import time
+import traceback
 from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
 from importlib import import_module
@@ -132,7 +133,7 @@ class JobLoop:
         return False
 
     async def _wait_for_jobs(self, seconds: float) -> None:
-        """Wait until a job ends or the loop is woken, or for ``seconds``. Raises what a job has not handled."""
+        """Wait until a job ends or the loop is woken, or for ``seconds``."""
         woken = asyncio.create_task(self._has_news.wait())
         try:
             await asyncio.wait([woken, *self._tasks.values()], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
@@ -158,9 +159,9 @@ class JobLoop:
     async def _run_code(self, session: JobSession) -> str:
         """Run the code of the job's kind, and return the fault that has kept it from its end, if any."""
         job = session.job
-        module = await asyncio.to_thread(import_module, f"{kinds.__name__}.{job.kind}")
         mask: Callable[[str], str] = str
         try:
+            module = await asyncio.to_thread(import_module, f"{kinds.__name__}.{job.kind}")
             async with self._profiles.open_parts(job.profile) as parts:
                 mask = parts.gather_secrets().mask
                 session.parts = parts
@@ -169,6 +170,9 @@ class JobLoop:
             fault = mask(str(error))
             self._tell_once(f"{job.profile} cannot do its job for {job.subject} now: {fault}")
             return fault
+        except Exception as error:  # noqa: BLE001 one job must not end the others and the attempts, on each runner in turn
+            self._tell_once(mask(f"The job for {job.subject} has met a bug in ecos:\n{traceback.format_exc()}"))
+            return mask(f"its runner has met a bug in ecos: {error!r}")
         return ""
 
     def _tell_once(self, words: str) -> None:

@@ -71,6 +71,21 @@ async def test_command_waits_out_a_short_outage_but_not_a_bot_that_has_ended(mon
         await wait_for(build_loop(ScriptedBot(Outage("no bot runs"))).run_until_idle(), 2)
 
 
+async def test_bug_in_a_job_is_its_fault_and_does_not_stop_the_runner(monkeypatch):
+    async def run_job(session):
+        raise KeyError("head")
+
+    monkeypatch.setattr(verdicts, "run_job", run_job)
+    told = []
+    bot = ScriptedBot(TakeResult(JOB), TakeResult())
+
+    assert await build_loop(bot, told.append).run_until_idle()
+
+    (report,), (sentence,) = bot.reports, told
+    assert "KeyError('head')" in report.fault
+    assert "in run_job" in sentence
+
+
 async def test_job_cleans_up_and_reports_its_use_however_often_its_loop_is_cancelled(monkeypatch):
     has_begun = asyncio.Event()
     steps = []
