@@ -21,6 +21,7 @@ from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.record.readings import InputFile
 from bot.runner.agents.profiles import SharedPaths
+from bot.runner.jobs.local import LocalProfiles
 from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel_and_wait
@@ -56,8 +57,12 @@ async def test_planner_reads_only_what_it_may_and_publishes_nothing(tmp_path):
             f"git push {url} HEAD:refs/heads/x || touch $0/refused",
         )
 
-        proposal = await planner.split()
+        await planner.ask()
+        job = planner.board.posted[0].job
+        await planner.serve()
+        proposal = await planner.read_reply()
 
+        assert (job.needs_grant, job.is_personal, len(job.repos)) == (True, True, 2)
         (prompt,) = planner.prompts
         assert BY_AGENT in proposal
         assert "could not see the code of `vault`" in proposal
@@ -101,6 +106,7 @@ async def test_order_for_a_token_has_nothing_of_the_repositories_that_it_does_no
         assert not re.findall(r"\b(vault|web|marmalade)\b(?! address)", str(orders))
 
 
+@pytest.mark.guard
 async def test_answer_is_not_used_if_another_runner_has_looked_for_its_quotes(planner):
     bot = planner.machine.parts.bot
     await planner.ask()
@@ -236,6 +242,28 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
 
     assert "was stopped" in await planner.read_reply()
     assert (planner.account.today.time, planner.account.today.cost) == (39_000, 500_000)  # with the unlogged time
+
+
+@pytest.mark.parametrize("is_ecos_up", [False, True])
+async def test_next_request_for_jobs_cleans_up_after_a_killed_planner(planner, is_ecos_up):
+    parts = planner.machine.parts
+    files = parts.folder.get_reading_files(PROFILE)
+    planner.script(build_answer(), then=f"cp '{files.job_mark}' $0/mark")
+    await planner.split()
+    assert parts.folder.list_begun_jobs() == []
+    files.job_mark.write_bytes((planner.records / "mark").read_bytes())
+    files.scratch.mkdir()
+    profiles = AgentRunner(parts, runs.Next(PROFILE, "laptop"))
+    if is_ecos_up:
+        (planner.records / "profiles.yml").write_text(json.dumps({PROFILE: {"command": ["true"]}}), "utf-8")
+        parts.folder.record_profile_source(PROFILE, planner.records / "profiles.yml", has_wrapper=False)
+        profiles = LocalProfiles(
+            environment=parts.environment, folder=parts.folder, bot=parts.bot, open_runner_parts=None, tell=print
+        )
+
+    await profiles.list_offers([])
+
+    assert not files.scratch.exists()
 
 
 @pytest.mark.long

@@ -38,9 +38,17 @@ def _list_attempts(pull: IssueId, state: State) -> list[AgentAttempt]:
 
 
 def _list_code_origins(pull: IssueId, state: State) -> list[CodeOrigin]:
-    """List the profile that made ``pull``, and any other that has added wrapped work. A person's work has none."""
-    wrapped = {result.profile for result in get_pull_tests(pull, state).results if result.has_wrapper}
-    profiles = {get_repair_state(pull, state).maker, *wrapped}.intersection(PROFILE_ACCOUNTS.of(state))
+    """List the profile that made ``pull``, and any other that has added wrapped or remote work.
+
+    A person's work has none.
+    """
+    authors = {attempt.profile for attempt in _list_attempts(pull, state)}
+    others = {
+        result.profile
+        for result in get_pull_tests(pull, state).results
+        if result.has_wrapper or (result.is_remote and result.profile in authors)
+    }
+    profiles = {get_repair_state(pull, state).maker, *others}.intersection(PROFILE_ACCOUNTS.of(state))
     return [find_code_origin(profile, [pull], state) for profile in sorted(profiles)]
 
 

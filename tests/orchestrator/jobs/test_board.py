@@ -15,6 +15,7 @@ from bot.orchestrator.jobs.board import (
 from bot.orchestrator.jobs.job import JobView, Readiness
 from bot.orchestrator.jobs.posted import JobFailure, PostedJob
 from bot.record.draft import CrewFault
+from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from tests.orchestrator.jobs.harness import build_job, build_taker
 from tests.state.harness import API, DOCS, NOW, WEB, build_state
 
@@ -172,15 +173,12 @@ def test_silent_runner_is_first_disconnected_and_then_loses_its_lease():
     assert lease.is_lost
 
 
-def test_leases_end_with_the_term_of_their_leader():
+def test_installation_that_stands_back_lists_no_job_of_its_state():
     board = JobBoard()
-    board.enter_term(1)
-    board.add_lease(Lease("1", JOB, ADA))
+    board.sources = [lambda _: [JOB]]
+    state = build_state((RIVAL, SINGLE_ROW_KEY, RivalInstallation(JOB.item, NOW)))
 
-    board.enter_term(1)
-    assert board.leases
-    board.enter_term(3)
-    assert not board.leases
+    assert board.list_jobs(JobView(state, lambda _: None, NOW)) == []
 
 
 def test_posted_job_is_listed_first_until_it_fails_or_its_poster_leaves():

@@ -6,26 +6,39 @@ from importlib import import_module
 from inspect import iscoroutinefunction
 
 import pytest
+from msgspec import structs
 
 from bot.errors import UserMistake
+from bot.features.claims.inbounds import AgentChanged
 from bot.features.preflight.jobs import BASE_TEST_KIND, COMMAND_SEARCH_KIND, PREFLIGHT_KIND
 from bot.features.runs import arguments as runs
 from bot.features.runs.drop_arguments import DropIssue, ReportRevert
-from bot.features.runs.jobs.arguments import OfferedProfile, ReportResult, TakeJob, TakeResult
+from bot.features.runs.jobs.arguments import (
+    MACHINE_PROFILE,
+    OfferedProfile,
+    ReportResult,
+    TakeJob,
+    TakeResult,
+)
+from bot.features.runs.pin_arguments import PassedTests, PinnedPackage, ReportPins, SiblingCommit
 from bot.features.runs.service.jobs.kind import JobKind
 from bot.features.runs.service.jobs.table import JOB_KINDS
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Job, Readiness
 from bot.orchestrator.jobs.posted import JobFailure
+from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import CrewFault
+from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import to_plain
+from bot.record.policy import Agent
 from bot.record.proof import ModelReview
 from bot.record.readings import PLANNING_KIND
 from bot.runner.jobs import kinds
 from bot.state.feature_tables.attempts import Usage
 from bot.state.feature_tables.drops import DROPS, DropStage
 from bot.state.feature_tables.job_waits import JOB_WAITS
-from bot.vocabulary import IssueId
-from tests.features.claims.harness import MINUTE, build_grant
+from bot.vocabulary import IssueId, PinKind
+from tests.features.claims.harness import AGENT_REPOS, MINUTE, build_grant
 from tests.features.runs.jobs.harness import ADA, GRANTED_ADA, GRANTED_BOB, GRANTED_RENO, REVIEWER, JobHarness
 from tests.features.runs.joint_harness import WEB
 from tests.features.runs.run_harness import PROFILE
@@ -90,7 +103,7 @@ def test_token_needs_the_grant_and_all_repositories_and_hears_nothing_of_a_job_w
     job = harness.take_job(GRANTED_ADA)
 
     assert job.order.content == {"step": 1}
-    assert harness.board.posted[0].covered_repos == harness.board.leases[job.lease].taker.works
+    assert len(harness.board.posted[0].covered_repos) == len(AGENT_REPOS)
     assert (len(harness.get_account("ada").jobs), harness.get_account().jobs) == (1, ())
     with pytest.raises(UserMistake, match="for one issue"):
         harness.report_job(job, issue_token)
@@ -112,6 +125,8 @@ def test_token_cannot_touch_the_lease_of_another_or_pass_for_the_operators_runne
     for grant in (GRANTED_ADA, replace(OWN_TOKEN, takes_all_jobs=True)):
         assert harness.report_job(job, grant, result=ANSWER, dollars=9, is_last=True) == REFUSED
         assert harness.take_job(grant) is None
+        assert harness.take_job(grant, name=MACHINE_PROFILE) is None
+        assert sum(taker.is_operators for taker in harness.board.takers) == 1
         harness.run(harness.request(grant, TakeJob(runner="laptop")))
 
     assert [taker.is_operators for taker in harness.board.takers] == [True]
@@ -129,6 +144,13 @@ def test_lease_of_a_token_belongs_to_its_agent_and_ends_with_its_rights(harness)
     assert harness.report_job(job, GRANTED_ADA).may_go_on
 
     assert harness.report_job(job, ADA, result=ANSWER) == REFUSED
+    harness.wait(1_000)
+    eve = replace(GRANTED_ADA, name="eve")
+    harness.run(harness.log_calls.submit_and_await_decision(AgentChanged("eve", Agent("eve", AGENT_REPOS))))
+    job = harness.take_job(eve)
+    harness.run(harness.log_calls.submit_and_await_decision(AgentChanged("eve", None)))
+    harness.run(harness.log_calls.submit_and_await_decision(AgentChanged("eve", Agent("eve", AGENT_REPOS[1:]))))
+    assert harness.report_job(job, eve, result=ANSWER) == REFUSED
     assert posted.result is None
 
 
@@ -269,6 +291,49 @@ def test_runner_pauses_after_a_try_without_a_result_unless_it_is_started_again(h
     harness.ask(TakeJob(runner="laptop"))
 
     assert harness.take_job()
+
+
+@pytest.mark.parametrize(("author", "was_wrapped"), [(OPERATOR_GRANT, True), (OWN_TOKEN, False)])
+def test_pin_needs_the_commands_and_the_wrapper_of_its_work_and_counts_once(harness, author, was_wrapped):
+    attempt = harness.job()
+    pull = harness.join(attempt, reports=False)
+    harness.settle()
+    head = harness.state.head_commits[harness.get_item_id(pull)]
+    library = SiblingCommit(harness.get_item_id(f"{WEB}#1").repo, "b" * 40, PinnedPackage("uv", "web", PinKind.COMMIT))
+    passed = PassedTests(commit=head, base="a" * 40, commands_digest="tested", has_wrapper=was_wrapped)
+    ending = {"pull_request": harness.get_item_id(pull).number, "passed": structs.replace(passed, siblings=(library,))}
+    harness.run(harness.request(author, runs.End(PROFILE, attempt.token, AgentAttemptEnding.PULL_REQUEST, **ending)))
+    harness.ask(runs.Enroll("other"))
+    asking = {"name": "other", "kinds": ("pin",), "patterns": (RepositoryPattern("*", True, "tested"),)}
+
+    assert harness.take_job(GRANTED_RENO, **asking) is None
+    assert harness.take_job(**asking | {"has_wrapper": False}) is None
+    assert harness.take_job(**asking | {"patterns": (RepositoryPattern("*", True, "other"),)}) is None
+    job = harness.take_job(**asking)
+
+    result = to_plain(ReportPins(PROFILE, pull, head, passed))
+    assert [harness.report_job(job, result=result).is_recorded for _ in range(2)] == [True, False]
+
+
+def test_review_needs_a_wrapper_for_the_work_of_another_and_stops_with_either_profile(harness):
+    harness.do_issue()
+    harness.settle()
+    for name in ("other", "judge"):
+        harness.ask(runs.Enroll(name))
+    asking = {"name": "other", "stays": False}
+    assert harness.take_job(**asking, reviewer=structs.replace(REVIEWER, has_wrapper=False)) is None
+    harness.ask(runs.Set("other", paused=True))
+    assert harness.take_job(**asking, reviewer=REVIEWER) is None
+    harness.ask(runs.Set("other", paused=False))
+
+    job = harness.take_job(**asking, reviewer=REVIEWER)
+
+    assert job.dollars == 900
+    for name in ("other", "judge"):
+        assert harness.report_job(job).may_go_on
+        harness.ask(runs.Set(name, paused=True))
+        assert not harness.report_job(job).may_go_on
+        harness.ask(runs.Set(name, paused=False))
 
 
 def test_review_by_a_token_needs_all_repositories_and_uses_its_own_agents_limits(harness):
