@@ -281,6 +281,21 @@ def test_job_of_a_runner_that_reports_only_faults_becomes_the_persons_turn(harne
     assert [wait.obstacle for wait in JOB_WAITS.of(harness.state).values()] == ["faults"]
 
 
+def test_lease_of_one_revert_takes_no_report_on_another(harness):
+    other = harness.add(WEB)
+    for _ in range(2):
+        harness.settle()
+        harness.join(harness.job())
+    for issue in (harness.issue, other):
+        harness.ask(DropIssue(issue, confirm=True))
+    harness.settle()
+    job = harness.take_job(GRANTED_RENO)
+
+    assert not harness.report_job(
+        job, GRANTED_RENO, result=to_plain(ReportRevert(PROFILE, other, "a" * 40, "empty"))
+    ).is_recorded
+
+
 def test_runner_pauses_after_a_try_without_a_result_unless_it_is_started_again(harness):
     harness.join(harness.job())
     harness.ask(DropIssue(harness.issue, confirm=True))
