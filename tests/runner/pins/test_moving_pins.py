@@ -340,7 +340,7 @@ async def test_merge_stops_and_an_agent_adapts_if_the_merged_library_differs_fro
     await plan.push("api", {"numbers_lib.py": renamed}, plan.get_branch(LIBRARY_PULL).ref.name)
     adapted = {"test.py": plan.kit.app_change["test.py"].replace("half", "halve")}
     plan.lab.scripts.set(APP_ISSUE, Step(write=adapted))
-    await plan.request_merge()
+    await plan.request_merge(despite_checks=True)  # Else the test of the merge would find that first.
     await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
 
     await plan.run_once(daily_attempts=2)
