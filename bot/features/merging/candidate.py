@@ -69,11 +69,6 @@ class MergeCandidate:
     """An audience that may see everything."""
     now: Instant
 
-    @property
-    def ignores_checks(self) -> bool:
-        """Whether ``--despite-checks`` holds for this pull request."""
-        return self.request.despite_checks or self.pinned.despite_checks
-
     def list_merged_pulls(self) -> list[IssueId]:
         """List the pull requests of the request that are merged into a default branch."""
         return _select_for_default_branch(self.request.pulls, MergeStage.MERGED)

@@ -52,8 +52,8 @@ class MergeCaveat:
 def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return the warnings about ``pulls`` that need no call to GitHub."""
     return [
-        *list_pulls_with_weakened_tests(pulls, state),
-        *list_pulls_with_ignored_failures(pulls, state),
+        *(MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL) for pull in pulls if map_weakening_commits(pull, state)),
+        *(MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)),
         *(MergeCaveat(pull, CaveatKind.UNCOVERED_FOLDERS) for pull in pulls if has_uncovered_work(pull, state)),
         *list_unfinished_pulls(pulls, state),
     ]
@@ -62,16 +62,6 @@ def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeC
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
     """Return a warning for each of ``pulls`` that is still to be changed or tested."""
     return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
-
-
-def list_pulls_with_weakened_tests(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
-    """Return a warning for each of ``pulls`` on which earlier tests no longer pass as they were."""
-    return [MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL) for pull in pulls if map_weakening_commits(pull, state)]
-
-
-def list_pulls_with_ignored_failures(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
-    """Return a warning for each of ``pulls`` whose test command succeeded with failed tests."""
-    return [MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)]
 
 
 async def list_pulls_with_remarks(

@@ -26,7 +26,7 @@ CHECK_OVERDUE_AFTER = Duration(60_000)
 
 def find_check_hold(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
-    if merge.ignores_checks(facts):
+    if merge.request.ignores_checks(facts.pinned):
         return None
     checks = facts.checks
     report = checks.report
@@ -58,7 +58,7 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Hold | None:
         # A failed check that is run again may still lift the block.
         failure = find_check_hold(facts, merge) if hold.note and checks.report.failed else None
         return failure if failure and failure.is_wait else hold
-    if checks.is_contradicted_by(shown.mergeable_state) and not merge.ignores_checks(facts):
+    if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.ignores_checks(facts.pinned):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
     return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
 

@@ -182,7 +182,7 @@ def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: M
 
     if findings.health is BranchHealth.UNREAD:
         return WAIT
-    if merge.ignores_checks(facts):
+    if merge.request.ignores_checks(facts.pinned):
         return None
     if findings.health is BranchHealth.RED:
         return build_hold(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)

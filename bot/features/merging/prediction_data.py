@@ -16,7 +16,7 @@ class OmissionReason(StrEnum):
     WAITS = "waits"
     DROPPED_WORK = "dropped-work"
     BRANCH_RED = "branch-red"
-    """It is only read from older logs."""
+    """Unused. It is in the published format of the log."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -119,7 +119,3 @@ class MergeFacts:
     @cached_property
     def stopped(self) -> dict[IssueId, MergeStage]:
         return {pinned.pull: pinned.stage for pinned in self.request.pulls if pinned.has_stopped}
-
-    def ignores_checks(self, facts: PullFacts) -> bool:
-        """Return whether ``--despite-checks`` holds for a pull request."""
-        return self.request.despite_checks or facts.pinned.despite_checks

@@ -90,7 +90,7 @@ def is_held_by_library_branch(pull: IssueId, state: State) -> bool:
         for needed in list_built_on(pull, state)
     )
     return is_unsettled and not any(
-        pinned.pull == pull and (request.despite_checks or pinned.despite_checks)
+        pinned.pull == pull and request.ignores_checks(pinned)
         for request in MERGE_REQUESTS.of(state).values()
         for pinned in request.waiting_pulls
     )

@@ -214,6 +214,10 @@ class MergeRequest:
         """The pull requests of the request that still wait to be merged."""
         return tuple(pinned for pinned in self.pulls if pinned.stage is MergeStage.WAITING)
 
+    def ignores_checks(self, pinned: PinnedPull) -> bool:
+        """Return whether one of its pull requests is merged despite its checks, and without ecos's test."""
+        return self.despite_checks or pinned.despite_checks
+
 
 MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest, whole=True)
 """The last request to merge for each plan or pull request."""

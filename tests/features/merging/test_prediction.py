@@ -132,7 +132,7 @@ def test_merge_takes_exactly_what_the_terminal_the_comment_the_page_and_its_list
     assert {pull for pull in stages if stages[pull] == "waiting"} >= waiting
 
 
-@pytest.mark.parametrize("seed", mark_long_except(range(100, 124), 100), ids="seed-{}".format)
+@pytest.mark.parametrize("seed", mark_long_except(range(100, 124), 102), ids="seed-{}".format)
 def test_pull_requests_around_one_merge_singly_as_its_comment_said(seed):
     plan = RandomPlan(seed)
     desk = plan.desk

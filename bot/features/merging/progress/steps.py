@@ -78,7 +78,7 @@ class _StepFinder:
         self._cause = pinned.note.cause if pinned.note else None
         self._is_merged = pinned.stage is MergeStage.MERGED
         is_merged_by_hand = self._is_merged and not pinned.judged_base
-        self._is_unguarded = request.despite_checks or pinned.despite_checks or is_merged_by_hand
+        self._is_unguarded = request.ignores_checks(pinned) or is_merged_by_hand
         self._pin_stage = find_pin_stage(pinned.pull, pinned.head, state)
         self._unfinished = MergeStepState.HELD if pinned.has_stopped else MergeStepState.RUNNING
 
