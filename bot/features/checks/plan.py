@@ -1,5 +1,6 @@
 """Defines the command ``/ecos plan``, which shows in which order interdependent open pull requests can merge."""
 
+from collections.abc import Sequence
 from contextlib import suppress
 
 from bot.commands.arguments import ArgumentSlot
@@ -13,6 +14,7 @@ from bot.features.merging.listing import fetch_merge_listing, may_merge
 from bot.features.merging.prediction import fetch_prediction, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
+from bot.features.merging.testers import preview_merge_test
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
@@ -128,6 +130,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     parts = (
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),
+        _announce_tests(order.free, audience) if audience.state.policy.merge else "",
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
@@ -136,6 +139,16 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         say.plan_foot() if audience.where is None else "",
     )
     return "\n\n".join(str(part) for part in parts if part)
+
+
+def _announce_tests(steps: Sequence[MergeStep], audience: Audience) -> str:
+    """Name the pull requests whose merge may still stop at ecos's own test."""
+    state = audience.state
+    pulls = (step.item for step in steps)
+    tested = [pull for pull in pulls if preview_merge_test(pull, find_head_commit(pull, state), state).profile]
+    names = Markdown(", ").join(map(audience.render_item_link, tested[:MAX_NAMES_PER_SENTENCE]))
+    more = len(tested[MAX_NAMES_PER_SENTENCE:])
+    return TEXTS[audience.language].plan_tests(names=names, more=more) if tested else ""
 
 
 def _render_merge_step(step: MergeStep, explained: ExplainedOrder, audience: Audience, *, free: bool = False) -> str:

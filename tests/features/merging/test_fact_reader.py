@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.checks.facts import DependenciesWaived
+from bot.features.checks.plan import PlanShown
 from bot.features.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
 from bot.features.merging.listing import fetch_merge_listing
 from bot.features.merging.prediction import fetch_prediction, predict_from_state
@@ -13,10 +14,12 @@ from bot.features.merging.stored_facts import collect_stored_facts
 from bot.features.merging.texts import explain_hold
 from bot.features.merging.tools.service import fetch_judged_listing
 from bot.github.read_round import ReadRound, run_in_turn
+from bot.orchestrator.say.replies import render_reply
 from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Policy
-from bot.record.snapshots import Actor
+from bot.record.snapshots import Actor, Branches
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
@@ -296,6 +299,16 @@ def test_pin_that_fails_after_the_request_stops_the_merge():
     obstacle = PinObstacle(HEAD, PinStage.FAILS, NOW, entry=desk.request.entry + 1)
     desk.put(PULL_TESTS, APP, replace(PULL_TESTS.of(desk.state)[APP], obstacle=obstacle))
     assert desk.judge(APP) == stop("dependency")
+
+
+@pytest.mark.parametrize("had_test", [False, True])
+def test_plan_names_the_pull_requests_whose_merge_may_still_fail_its_test(had_test):
+    desk = CannedDesk(pin(OTHER))
+    desk.put(BRANCHES, APP, Branches(base="", head="work"))
+    if had_test:
+        desk.put(PULL_TESTS, APP, PullTests((CommitResult(HEAD, TIP, "kilo"),)))
+    reply = render_reply((PlanShown(APP),), desk.audience)
+    assert ("still to run for app#9" in reply) is had_test
 
 
 def predict(desk, item, **options):
