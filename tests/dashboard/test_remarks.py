@@ -233,7 +233,7 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
         assert "Dropped issues" in tab.html
         night.settle()
     assert [*DROPS.of(night.state)] == [night.get_item_id(night.issues[0])]
-    assert "waits for the runner to take it out" in anna.html(night.path)
+    assert "waits for the revert of a dropped issue" in anna.html(night.path)
 
 
 def test_comments_from_github_are_shown_and_only_those_with_rights_are_passed_on(night):
