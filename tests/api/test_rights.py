@@ -8,20 +8,26 @@ from bot.api.calls import OperationRunner
 from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.api.rpc.server import has_right
 from bot.errors import Outage, UserMistake
-from bot.features.claims.tools.arguments import Ask
-from bot.features.runs.arguments import ListSiblings
+from bot.features.claims.tools.arguments import Ask, Discovered
+from bot.features.claims.tools.calls import resolve_claim_token
+from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
+from bot.features.claims.tools.discovery import build_placement, find_origin_item
+from bot.features.runs.arguments import List, ListSiblings
 from bot.features.runs.pin_arguments import ListPrivateDependencies
 from bot.features.runs.service.agent_callers import build_agent_caller
+from bot.features.runs.service.known_runners import KnownRunners
+from bot.features.runs.service.listing import build_listing
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.frozen import replace
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.operations import OPERATIONS
 from bot.record.clients import ApiTokenGrant
-from bot.record.policy import Agent
+from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.agents import AGENTS
-from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import Permission
+from bot.vocabulary import Permission, Relation
 from tests.api.caller_harness import AGENT_GRANT, AccessHarness, build_agent_rows
 from tests.state.harness import (
     ANNA,
@@ -29,12 +35,15 @@ from tests.state.harness import (
     API_NAME,
     DOCS,
     DOCS_ISSUE,
+    DOCS_NAME,
     ISSUE,
     NOW,
     OTHER_ISSUE,
+    PULL,
     WEB,
     WEB_ISSUE,
     WEB_NAME,
+    add_link,
     build_state,
     change_repository,
     put_out_of_reach,
@@ -246,3 +255,53 @@ def test_no_operation_is_open_to_other_tokens_than_the_public_surface_lists():
     for line in (Path(__file__).parents[1] / "promises/surface/rights.txt").read_text("utf-8").splitlines():
         name, holder, outcome = line.replace(":", "").split(" ", 2)
         assert has_right(grants[holder], OPERATIONS[name].right) is (outcome == "allowed"), line
+
+
+TRUST = ((API_NAME, WEB_NAME, DOCS_NAME),)
+
+
+async def test_agent_gets_no_siblings_and_files_no_issue_where_it_may_only_read():
+    caller = await AccessHarness(build_state(*build_agent_rows(API_NAME))).build_caller()
+    with pytest.raises(UserMistake, match="may not work in"):
+        await list_siblings(caller, ListSiblings("coder", "acme/docs"))
+    with pytest.raises(UserMistake, match="may not work on"):
+        find_origin_item(caller, Discovered("A bug", item="acme/docs#1"))
+
+
+async def test_issue_that_is_filed_elsewhere_names_no_repository_that_is_hidden_there():
+    trust = ((API_NAME, WEB_NAME), (API_NAME, DOCS_NAME))
+    caller = await AccessHarness(build_state(*build_agent_rows(), trust=trust)).build_caller()
+    assert await build_placement(caller, ISSUE, Discovered("A bug", "As in acme/web", repository="acme/api"))
+    with pytest.raises(UserMistake, match="may not know of acme/web"):
+        await build_placement(caller, ISSUE, Discovered("A bug", "As in acme/web", repository="acme/docs"))
+
+
+@pytest.mark.parametrize(
+    ("repo", "is_allowed", "is_posted"), [(API, False, True), (DOCS, False, False), (DOCS, True, True)]
+)
+async def test_note_of_done_becomes_public_only_if_the_policy_allows_it(repo, is_allowed, is_posted):
+    state = build_state(*build_agent_rows(), agent_rules=AgentRules(publish_done_note=is_allowed))
+    assert (find_reason_not_to_post_note(await AccessHarness(state).build_caller(), "Done", repo) is None) is is_posted
+
+
+@pytest.mark.parametrize(
+    ("grant", "holder", "token"),
+    [
+        (OPERATOR_GRANT, TERMINAL_HOLDER, 10),
+        (ISSUE_GRANT, ClaimHolder("coder"), 10),
+        (AGENT_GRANT, ClaimHolder("coder"), None),
+    ],
+)
+async def test_only_the_terminal_and_a_runners_agent_need_not_name_the_token_of_their_claim(grant, holder, token):
+    harness = AccessHarness(build_state(*build_agent_rows(), (CLAIMS, ISSUE, Claim(holder, 10, 1, NOW))))
+    assert resolve_claim_token(await harness.build_caller(grant), ISSUE, None) == token
+
+
+async def test_agent_learns_of_no_run_or_pull_request_in_a_repository_that_is_hidden_from_it():
+    run = Run(NOW, pull=PULL, need=InterventionReason.STOPPED)
+    runs = [(AGENT_RUNS, issue, run) for issue in (ISSUE, WEB_ISSUE)]
+    state = add_link(build_state(*build_agent_rows(WEB_NAME), *runs, trust=TRUST), PULL, Relation.CLOSES, WEB_ISSUE)
+    caller = await AccessHarness(state).build_caller()
+    listing = build_listing(caller, List(), KnownRunners(), can_go_on=True)
+    assert [(row.item, row.pull_request) for row in listing.runs] == [("acme/web#1", None)]
+    assert "acme/api" not in str(caller.describe_status(WEB_ISSUE))

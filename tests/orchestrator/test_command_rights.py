@@ -6,6 +6,8 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.holds.answers import track_answers
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.rule import _decide_reaction
+from bot.features.runs.drops.facts import DropEffects
+from bot.features.split.facts import SPLITS, Split
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.situation import build_situation, build_text_request
@@ -13,18 +15,36 @@ from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
+from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor, CommentSnapshot, Source
 from bot.runner.publishing.disarm import disarm_text, quote_disarmed
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
+from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
-from bot.vocabulary import HOUR, Permission
+from bot.vocabulary import HOUR, Permission, Relation
 from tests.state import harness
-from tests.state.harness import ANNA, API, APP, BOB, BOT, DOCS, INSTALLATION, ISSUE, NOW, apply_facts, build_state
+from tests.state.harness import (
+    ANNA,
+    API,
+    APP,
+    BOB,
+    BOT,
+    DOCS,
+    DOCS_ISSUE,
+    INSTALLATION,
+    ISSUE,
+    NOW,
+    OTHER_ISSUE,
+    PULL,
+    add_link,
+    apply_facts,
+    build_state,
+)
 
 AGENT = Agent("helper", bot=BOT.login)
 
@@ -70,6 +90,8 @@ def test_command_is_refused_just_below_its_role(role, command):
         *((Permission.TRIAGE, name) for name in ("claim", "release", "done", "stop", "repair", "track", "split")),
         (Permission.WRITE, "drop"),
         (Permission.MAINTAIN, "docs link-theory --auto-update --issue"),
+        (Permission.MAINTAIN, "docs link-theory --stop --issue"),
+        (Permission.MAINTAIN, "docs --tick --issue"),
     ],
 )
 def test_command_on_an_item_of_another_repository_needs_its_role_there(role, command):
@@ -162,3 +184,54 @@ def test_only_a_person_with_triage_rights_answers_the_question_that_they_saw(by,
 def test_reaction_of_a_bot_or_of_somebody_without_write_rights_decides_no_draft(by, role):
     situation = harness.build_situation(build_state(), {(by, API): role})
     assert not _decide_reaction(DraftJudged("draft", ISSUE, by, approves=False, at=NOW), situation).facts
+
+
+@pytest.mark.parametrize(
+    ("item", "role", "is_undone"),
+    [(ISSUE, Permission.WRITE, True), (ISSUE, Permission.TRIAGE, False), (DOCS_ISSUE, Permission.ADMIN, False)],
+)
+def test_split_is_undone_only_with_write_rights_and_from_its_own_repository(item, role, is_undone):
+    split = Split("draft", "proposal", Provenance(BOB.id, BOB.login, Permission.WRITE), NOW, ())
+    state = build_state((SPLITS, item, split))
+    decision = decide_comment(f"/ecos undo split {state.repositories[item.repo].snapshot.name}#1", {API: role}, state)
+    assert bool(SPLITS.of(apply_facts(state, decision.facts))[item].undone) is is_undone
+
+
+def press_button(state, item, *words, by=ANNA, shown=None, details=()):
+    """Return the state after ``by``, who has every right in the repository of ``item``, gave a command there."""
+    situation = harness.build_situation(state, {(by, item.repo): Permission.ADMIN}, details)
+    return apply_facts(state, handle_commands(DashboardCommandSubmitted(item, by, words, shown), situation).facts)
+
+
+@pytest.mark.parametrize(("shown", "is_released"), [("question", True), ("earlier", False)])
+def test_release_button_ends_only_the_wait_that_was_shown_and_never_a_claim(shown, is_released):
+    question = (QUESTIONS, ISSUE, (AgentQuestion(ClaimHolder("coder"), NOW, "question"),))
+    assert (
+        find_open_question(ISSUE, press_button(build_state(question), ISSUE, "release", shown=shown)) is None
+    ) is is_released
+    state = build_state(question, (CLAIMS, ISSUE, Claim(ClaimHolder("coder"), 10, HOUR, NOW)))
+    assert ISSUE in CLAIMS.of(press_button(state, ISSUE, "release", shown=shown))
+
+
+@pytest.mark.parametrize(
+    ("by", "duration", "is_claimed"), [(ANNA, "30d", True), (ANNA, "31d", False), (BOT, "1d", False)]
+)
+def test_blocked_issue_is_claimed_only_by_a_person_and_for_at_most_30_days(by, duration, is_claimed):
+    state = add_link(build_state(agents=(AGENT,)), ISSUE, Relation.DEPENDS_ON, OTHER_ISSUE)
+    assert (ISSUE in CLAIMS.of(press_button(state, ISSUE, "claim", "for", duration, by=by))) is is_claimed
+
+
+def test_stop_ends_no_claim_that_is_not_a_runners():
+    state = build_state((CLAIMS, ISSUE, Claim(ClaimHolder("coder"), 10, HOUR, NOW)))
+    assert ISSUE in CLAIMS.of(press_button(state, ISSUE, "stop"))
+
+
+@pytest.mark.parametrize(("issue", "is_stopped"), [(ISSUE, True), (DOCS_ISSUE, False)])
+def test_stop_at_a_pull_request_stops_no_issue_of_another_repository(issue, is_stopped):
+    state = add_link(build_state((AGENT_RUNS, issue, Run(NOW, pull=PULL))), PULL, Relation.CLOSES, issue)
+    assert bool(AGENT_RUNS.of(press_button(state, PULL, "stop"))[issue].need) is is_stopped
+
+
+@pytest.mark.parametrize(("examined", "dropped"), [(ISSUE, [ISSUE]), (DOCS_ISSUE, [])])
+def test_drop_is_only_for_the_issue_at_which_the_right_was_checked(examined, dropped):
+    assert [*DROPS.of(press_button(build_state(), ISSUE, "drop", details=[DropEffects(examined)]))] == dropped

@@ -2,6 +2,7 @@
 
 from bot.frozen import replace
 from bot.orchestrator.inputs.situation import Situation
+from bot.record.detail import Details
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.policy import Policy
@@ -68,10 +69,10 @@ def put_out_of_reach(state, repo):
     return change_repository(state, repo, absence=Absence(NOW, NOW))
 
 
-def build_situation(state, roles=None):
+def build_situation(state, roles=None, details=()):
     """Return the situation in which GitHub has reported ``roles``, which has a permission by person and repository."""
     seen = tuple(PermissionSeen(repo, person.id, role) for (person, repo), role in (roles or {}).items())
-    return Situation("cause", DecisionObservations(NOW, APP, seen), state)
+    return Situation("cause", DecisionObservations(NOW, APP, seen, details=Details(*details)), state)
 
 
 def apply_facts(state, facts):

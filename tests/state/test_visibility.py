@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.frozen import replace
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
 from bot.state.visibility import (
@@ -128,3 +129,9 @@ def test_reply_is_withdrawn_once_any_repository_that_it_names_is_hidden():
     replies = SimpleNamespace(comment=1, names=(API, DOCS)), SimpleNamespace(comment=2, names=(DOCS, WEB))
     state.posted_replies = state.posted_replies.set(ISSUE, replies)
     assert find_replies_naming_hidden_repos(ISSUE, state) == (2,)
+
+
+def test_same_readers_do_not_count_across_owners():
+    state = change_repository(build_state(trust_same_readers=True), API, readers=(1,))
+    state = change_repository(state, WEB, readers=(1,), snapshot=replace(state.repositories[WEB].snapshot, owner=8))
+    assert not may_readers_know(state, WEB, API)

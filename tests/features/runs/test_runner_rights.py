@@ -1,0 +1,31 @@
+"""A runner with an agent's token gets work only while that token and its user's rights last."""
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.lab.sandbox import acts
+from bot.messaging.tokens import GrantIndex
+from bot.vocabulary import Permission
+from tests.features.claims.harness import MINUTE, build_grant
+from tests.features.runs.run_harness import RunHarness
+from tests.replica.harness import parse_issue_name
+
+
+def test_runner_neither_resumes_nor_starts_work_where_its_user_may_now_only_read():
+    harness = RunHarness(parts=2)
+    harness.comment_and_settle("tom", harness.plan, "/ecos agent toms")
+    request = harness.build_next_request(lasting=3_600)
+    assert harness.run(harness.request(build_grant("toms"), request)).job
+
+    harness.act(acts.SetRole("anna", parse_issue_name(harness.issue).repo, "tom", Permission.READ))
+    harness.wait(2 * MINUTE)
+    assert harness.run(harness.request(build_grant("toms"), request)).job is None
+
+
+def test_waiting_runner_is_refused_once_its_token_is_revoked(monkeypatch):
+    grants = {"ada": build_grant("ada")}
+    monkeypatch.setattr(GrantIndex, "find_by_name", lambda _, name: grants.pop(name, None))
+    harness = RunHarness()
+    harness.comment_and_settle("anna", harness.issue, "/ecos stop")
+    with pytest.raises(UserMistake, match="revoked while this call waited"):
+        harness.run(harness.request(build_grant("ada"), harness.build_next_request(wait=1)))
