@@ -7,25 +7,14 @@ import pytest
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.testing.earlier_tests import check as check_module
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker
-from bot.runner.testing.earlier_tests.work_check import _excuse_weakened_tests, _rank_doubt
+from bot.runner.testing.earlier_tests.work_check import _excuse_weakened_tests
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
-from bot.toolchains.earlier_suite.plan import EarlierSuite, FileRole
-from tests.runner.testing.harness import build_command_run
+from bot.toolchains.earlier_suite.plan import FileRole
+from bot.toolchains.suites.conventions import RunCounts, RunReport
+from tests.runner.testing.harness import CHANGED_TEST, build_command_run
 
 pytestmark = pytest.mark.anyio
-CHANGED_TEST = EarlierSuite(
-    roles={},
-    changed_files=("test_a.py",),
-    restored=("test_a.py",),
-    removed=(),
-    edits={},
-    changes_code=True,
-    adds_test=False,
-    only_extends_build=False,
-    coverage_files=(),
-    changes_started_file=False,
-)
 CHANGED_SETTINGS = {"coverage_files": ("setup.cfg",)}
 
 
@@ -38,7 +27,7 @@ def read_run(words):
     return SuiteRun((replace(run, report=report, is_timed_out="slow" in words),))
 
 
-async def check_commit(monkeypatch, runs, suite=None, **settings):
+async def check_commit(monkeypatch, runs, suite=None, own_report=None, **settings):
     """Check a commit. ``runs`` has the results of its earlier tests, and those that differ from the usual ones."""
     runs = {"again": runs.get("earlier"), "own": "+a +b", "base": "+a +b", "parent": "+a +b"} | runs
 
@@ -58,7 +47,7 @@ async def check_commit(monkeypatch, runs, suite=None, **settings):
     monkeypatch.setattr(check_module, "build_earlier_commit", build_commit)
     own_run = read_run(runs["own"])
     checker = replace(EarlierTestsChecker(None, (), run_suite, try_again, run_suite, own_run), **settings)
-    return await checker.check("parent", "commit", own_run.report_without_failed)
+    return await checker.check("parent", "commit", own_report or own_run.report_without_failed)
 
 
 @pytest.mark.parametrize(
@@ -113,6 +102,12 @@ async def test_check_has_the_counts_of_both_runs_and_says_whether_new_code_has_n
     assert (check.before, check.after, check.adds_no_test) == (SuiteCounts(3), SuiteCounts(2), adds_no_test)
 
 
+@pytest.mark.parametrize("report", [RunReport(failing=("a",)), RunReport(RunCounts())])
+async def test_check_says_that_the_command_has_ignored_a_failure_or_found_no_test(monkeypatch, report):
+    check = await check_commit(monkeypatch, {"earlier": "+a"}, own_report=report)
+    assert (check.ignored_failures, check.had_no_test) == (report.failing, report.had_no_test)
+
+
 def fail(tests, files):
     return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(tests), tuple(files))
 
@@ -123,8 +118,3 @@ def fail(tests, files):
 )
 def test_repair_is_excused_only_the_failures_of_those_tests_whose_weakening_it_undoes(repair, outcome):
     assert _excuse_weakened_tests(repair, undone=fail("a", "x")).outcome == outcome
-
-
-def test_most_doubtful_of_several_starts_counts():
-    checks = [EarlierTestsCheck(EarlierTestsOutcome(name)) for name in ("fail", "could-not-run", "pass")]
-    assert sorted(checks, key=_rank_doubt) == checks[::-1]

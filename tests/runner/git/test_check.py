@@ -71,6 +71,7 @@ async def test_line_endings_follow_the_users_git_config_and_not_the_workspaces(o
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_gitignored_source_files_are_reported_unless_the_setup_command_made_them(origin):
     origin.push("main", {".gitignore": "lib/\ngenerated/\n*.log\n"})
     work = await origin.open_prepared_workspace()
@@ -108,6 +109,7 @@ async def test_binary_conflict_is_reported_until_the_agent_stages_the_file(origi
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_removing_a_workspace_preserves_a_nested_repository_and_reports_its_location(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"site/page.js": "hello"})

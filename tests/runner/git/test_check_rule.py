@@ -7,11 +7,13 @@ import pytest
 
 from bot.config.variables import NOTIFY_VARIABLE
 from bot.runner.git import check
+from bot.runner.git.branches import list_earlier_branches
 from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.clone import PushRejected
 from bot.runner.git.diff import ABSENT_MODE, FileChange
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import Git
+from bot.runner.git.tree import WorkingTree
 from bot.text.secrets import SecretScanner
 
 KEY = "made-up-7c41d09e5b"
@@ -93,6 +95,8 @@ async def find_problems(files, *parents):
         ("data/.env", None, KEY_HEADING + MARKERS + UNKNOWN_TOKEN, None),
         ("data/requirements.txt", None, "-e ../../core", None),
         ("data/key", None, KEY, "SECRET"),
+        (f"data/{KEY}.json", None, "{}", "SECRET"),
+        ("data/a.lock", None, ADDRESS, "SERVED_ADDRESS"),
         ("a.fixture", None, "x" * 400, None),
         ("a.fixture", None, "x" * 401, "TOO_LARGE"),
         ("database.py", None, UNKNOWN_TOKEN, "SECRET"),
@@ -115,11 +119,13 @@ async def test_file_is_refused_only_for_a_problem_that_github_does_not_have(monk
             [{}, {".env": "A=1", "a.md": MARKERS, "a.py": KEY}],
             set(),
         ),
+        ({"a.pem": f"{KEY_HEADING}more", "big": "x" * 202}, [{}, {"a.pem": KEY_HEADING, "big": "x" * 201}], set()),
         ({"a.py": KEY * 9, "b.py": KEY, "c.py": KEY * 9, "d.py": KEY * 2}, [{}], {"a.py", "b.py", "c.py", "d.py"}),
     ],
 )
 async def test_all_files_are_checked_except_for_what_was_moved_or_merged_in(monkeypatch, files, parents, refused):
     monkeypatch.setattr(check, "_BATCH_BYTES", 100)
+    monkeypatch.setattr(check, "MAX_FILE_BYTES", 200)
     assert (await find_problems(files, *parents)).keys() == refused
 
 
@@ -169,3 +175,13 @@ def test_runners_git_runs_no_hook_and_gets_no_variable_that_redirects_or_traces_
 
     assert git.environment.keys() == {"GIT_SSH", "HOME", "GIT_TERMINAL_PROMPT", "GIT_ASKPASS", "LC_ALL"}
     assert (git.settings["core.hooksPath"], git.settings["core.fsmonitor"]) == ("/dev/null", "false")
+
+
+def test_git_in_an_agents_working_tree_gets_none_of_the_users_secrets():
+    tree = WorkingTree(Path("tree"), "ecos/1", Git.from_user_environment({"GH_TOKEN": KEY, "HOME": "a"}), RULES)
+    assert KEY not in tree.git.environment.values()
+
+
+def test_earlier_branches_of_an_issue_are_not_those_of_another():
+    refs = ["refs/heads/ecos/1", "refs/heads/ecos/12-more", "refs/remotes/origin/ecos/1-old", "refs/tags/ecos/1"]
+    assert list_earlier_branches(refs, 1) == ["ecos/1-old", "ecos/1"]

@@ -56,6 +56,7 @@ async def test_pull_request_retargeted_to_another_base_gets_no_new_commits_from_
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 @pytest.mark.parametrize("state", ["closed", "merged"])
 async def test_work_after_a_closed_pull_request_starts_from_the_base_on_a_new_branch(origin, state):
     work = await origin.open_prepared_workspace()
@@ -177,6 +178,7 @@ async def test_workspace_from_an_earlier_release_publishes_only_its_unpushed_cha
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_agent_that_amends_the_pushed_commit_gets_its_files_published(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"b.txt": "b", "debug.txt": "debug"})
@@ -257,6 +259,7 @@ async def open_joint_workspace(origin):
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_plan_branch_gets_a_clean_merge_of_its_base_only_with_work_and_apart_from_it(origin):
     work = await open_joint_workspace(origin)
     base = origin.push("main", {"theirs.txt": "theirs"})
@@ -331,6 +334,7 @@ async def test_push_restores_no_deleted_tag_and_is_not_signed_despite_the_users_
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 @posix
 @pytest.mark.parametrize("status", [302, 401])
 async def test_git_follows_no_redirect_and_asks_no_credential_helper(origin, status):

@@ -67,6 +67,7 @@ async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: Fa
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_files_written_by_setup_and_tests_are_not_collected_as_changes(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     write_files(work.path, {"venv [1]/x": ""})
@@ -103,6 +104,7 @@ async def test_merge_conflicts_are_left_to_agent_and_leftover_markers_are_report
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 async def test_push_never_overwrites_human_commits_on_the_branch(origin: FakeGitOrigin) -> None:
     work = await origin.open_prepared_workspace()
     commit_files(work.path, {"b.txt": "b\n"})

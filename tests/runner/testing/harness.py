@@ -1,8 +1,23 @@
 """Builds results of test commands from a few words."""
 
-from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.toolchains.earlier_suite.plan import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunCounts, RunReport
+
+FAILED_SET_UP = SuiteRun(set_up_failure=SetUpFailure(ProjectCommand(("npm", "ci")), "npm ci", "it failed"))
+CHANGED_TEST = EarlierSuite(
+    roles={},
+    changed_files=("test_a.py",),
+    restored=("test_a.py",),
+    removed=(),
+    edits={},
+    changes_code=True,
+    adds_test=False,
+    only_extends_build=False,
+    coverage_files=(),
+    changes_started_file=False,
+)
 
 
 def build_command_run(words, program="test"):

@@ -12,12 +12,10 @@ from bot.runner.testing import judging
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.memory import RememberedRun
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.project_command import ProjectCommand
-from tests.runner.testing.harness import build_run
-
-FAILED_SET_UP = SuiteRun(set_up_failure=SetUpFailure(ProjectCommand(("npm", "ci")), "npm ci", "it failed"))
+from tests.runner.testing.harness import FAILED_SET_UP, build_run
 
 
 def read_run(words):

@@ -1,0 +1,84 @@
+"""Against which earlier tests an attempt's commit is held, and which warnings it ends."""
+
+import pytest
+
+from bot.errors import Outage
+from bot.features.runs.arguments import JointBranchTarget
+from bot.runner.testing.earlier_tests.starts import StartFinder
+from tests.runner.scripted.repository import returning
+
+pytestmark = pytest.mark.anyio
+REPAIR = {"turn": 1}
+JOINT = {"joint": JointBranchTarget(branch="ecos/plan")}
+BREAKS_TEST_OF_BASE = {"base on work": "+a -b", "base on tip": "+a +b"}
+
+
+async def check_work(attempt, runs, starts, **job):
+    attempt.repository.runs = runs
+    attempt.repository.starts["built work"] = starts
+    return (await attempt.run("work", **job)).delivered.proof.earlier_tests
+
+
+@pytest.mark.parametrize(
+    ("runs", "starts", "job", "outcome"),
+    [
+        ({}, ["base"], {}, "not-needed"),
+        ({}, Outage("the disk is full"), {}, "could-not-run"),
+        ({"base on work": Outage("the disk is full")}, ["base"], {}, "could-not-run"),
+        # The most doubtful of several starts counts.
+        ({"ours on work": "+a -b", "theirs on work": "+a +b"}, ["ours", "theirs"], {}, "fail"),
+        ({"ours on work": "+a slow", "theirs on work": "+a -b"}, ["ours", "theirs"], {}, "fail"),
+        ({"theirs on work": "+a slow"}, ["ours", "theirs"], {}, "could-not-run"),
+        # An earlier commit of the branch may have weakened a test that still passed then.
+        (BREAKS_TEST_OF_BASE, ["tip"], REPAIR, "fail"),
+        (BREAKS_TEST_OF_BASE, ["tip"], JOINT, "fail"),
+        (BREAKS_TEST_OF_BASE | {"base on tip": "+a -b"}, ["tip"], REPAIR, "not-needed"),
+        (BREAKS_TEST_OF_BASE | {"base on work": ["+a -b", "+a +b"]}, ["tip"], REPAIR, "not-needed"),
+        (BREAKS_TEST_OF_BASE | {"base on work": "+a slow"}, ["tip"], REPAIR, "could-not-run"),
+        (BREAKS_TEST_OF_BASE | {"base on tip": "+a slow"}, ["tip"], REPAIR, "could-not-run"),
+        ({"work": "+a +b ~", "work without new tests": "+a slow"}, ["base"], {}, "could-not-run"),
+    ],
+)
+async def test_work_is_held_against_each_of_its_starts_and_its_base(attempt, runs, starts, job, outcome):
+    assert (await check_work(attempt, runs, starts, **job)).outcome == outcome
+
+
+@pytest.mark.parametrize(
+    ("profile", "outcome"),
+    [({}, "failed-before"), ({"tests_first": True}, "fail"), ({"earlier_tests": False}, "turned-off")],
+)
+async def test_failure_on_the_base_excuses_no_test_that_was_written_first(attempt, profile, outcome):
+    attempt.repository.configure(**profile)
+    assert (await check_work(attempt, {"base": "+a -b", "base on work": "+a -b"}, ["base"])).outcome == outcome
+
+
+@pytest.mark.parametrize(
+    ("runs", "skips"),
+    [
+        ({"work without new tests": "+a ~"}, True),
+        ({"work without new tests": "+a +b"}, False),
+        ({"base on work": "+a ~"}, True),
+        ({"base on work": "+a ~", "base": "+a ~"}, False),
+    ],
+)
+async def test_skip_is_reported_only_for_an_earlier_test_that_ran_before(attempt, runs, skips):
+    assert (await check_work(attempt, {"work": "+a +c ~"} | runs, ["base"])).skips_earlier_tests is skips
+
+
+@pytest.mark.parametrize(
+    ("earlier", "restored", "outcome"),
+    [("+a +b", ("weak",), "pass"), ("+a -b", (), "fail"), ("+a slow", (), "fail")],
+)
+async def test_repair_ends_a_warning_only_if_the_tests_from_before_it_pass(attempt, earlier, restored, outcome):
+    attempt.repository.starts["weak"] = ["strong"]
+    runs = {"strong on work": earlier, "strong on weak": "+a -b", "weak on work": "+a -b"}
+
+    check = await check_work(attempt, runs, ["weak"], turn=1, weakening_commits=("weak",))
+
+    assert (check.restored_commits, check.outcome) == (restored, outcome)
+
+
+async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):
+    monkeypatch.setattr(StartFinder, "remove_issue", returning("base"))
+    check = await check_work(attempt, {"tip on work": "+a -b"}, ["tip"], turn=1, issue_to_revert=3)
+    assert check.outcome == "not-needed"

@@ -1,0 +1,288 @@
+"""What the test of a merge, a revert and a move of pins report, and what they push."""
+
+from contextlib import nullcontext
+from types import SimpleNamespace
+
+import pytest
+
+from bot.features.runs.drop_arguments import RevertJob
+from bot.features.runs.merge_test_arguments import MergeTestJob, PullHead
+from bot.features.runs.pin_arguments import PinJob, PinJobLibrary
+from bot.runner.git import reverting
+from bot.runner.git.author import UserCommitMaker
+from bot.runner.git.check import PathProblem
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.jobs.kinds import merge_test, pin, revert
+from bot.runner.jobs.pins.moving import PinMover
+from bot.runner.jobs.pull_head import fetch_pull_head
+from bot.runner.testing.baselines import prepare_base
+from bot.text.issue_commits import BranchCommit
+from bot.vocabulary import PinKind, PinStage
+from tests.runner.scripted.repository import HEAD, LIBRARY, returning
+
+pytestmark = pytest.mark.anyio
+PULL = {"pull_request": "acme/api#2", "repository": "acme/api", "number": 2, "profile": "coder"}
+WORKFLOW = ".github/workflows/ci.yml"
+
+
+class ScriptedSession:
+    """Gives a job its order, and keeps its reports and pushes."""
+
+    def __init__(self, repository, monkeypatch):
+        self.repository = repository
+        self.reports = []
+        self.pushes = []
+        self.takes_reports = True
+        self.branches = SimpleNamespace(head="ecos/1", base="main")
+        refs = {f"{ORIGIN_REF_PREFIX}ecos/1": "head", f"{ORIGIN_REF_PREFIX}main": "base"}
+        vars(repository.clone).update(
+            fetch=returning(refs),
+            fetch_tip=returning("base"),
+            push=self.push,
+            import_commit=returning(None),
+            make_folder=lambda: None,
+        )
+        repository.parts.pulls.find_open_branches = returning(self.branches)
+        monkeypatch.setattr(UserCommitMaker, "create_commit", self.create_commit)
+
+    @property
+    def parts(self):
+        return self.repository.parts
+
+    async def run(self, kind, order):
+        self.read_order = lambda _: order
+        await kind.run_job(self)
+
+    def recall(self, kind):
+        return kind()
+
+    def use_files(self, files):
+        return nullcontext()
+
+    async def report(self, report):
+        self.reports.append(report)
+        return self.takes_reports
+
+    async def create_commit(self, tree, parents, message):
+        assert parents == ["head"]
+        return f"built {await self.repository.git(tree)}"
+
+    async def push(self, git, record, commit):
+        assert (record.branch, record.pushed) == ("ecos/1", "head")
+        self.pushes.append(commit.removeprefix("built "))
+
+
+@pytest.fixture
+def session(repository, monkeypatch):
+    return ScriptedSession(repository, monkeypatch)
+
+
+async def test_no_job_adds_a_commit_to_the_default_branch(session):
+    session.branches.head = "main"
+    assert await fetch_pull_head(session.parts, SimpleNamespace(**PULL), ()) is None
+
+
+async def run_merge_test(session, monkeypatch, heads=(1,), **order):
+    """Test the merge of a pull request in each of the repositories ``heads``, beside a library."""
+
+    async def try_merge(workspaces, base, commits):
+        return {"base": "work", "merged": "planned"}[base.commit] if commits else base.commit
+
+    monkeypatch.setattr(merge_test, "try_merge", try_merge)
+    pulls = tuple(PullHead(repository_id=number, number=2, commit="head") for number in heads)
+    order = {"base": "main", "issues": (), "pinned_libraries": (), "order": 1} | order
+    await session.run(merge_test, MergeTestJob(**PULL, heads=pulls, **order))
+    return session.reports[0]
+
+
+@pytest.mark.parametrize(
+    ("runs", "order", "reported"),
+    [
+        ({}, {}, ("passed", False, ())),
+        ({"work": "+a -b"}, {}, ("failed", False, ())),
+        ({"work": "+a -b", "base": "+a -b"}, {}, ("passed", True, ())),
+        ({"work": "!", "base": "!"}, {}, ("passed", True, ("test",))),
+        ({"work": "no set-up"}, {}, ("failed", False, ())),
+        ({"work": "no set-up", "base": "no set-up"}, {}, ("fault", False, ())),
+        ({"work": "!", "base": "no set-up"}, {}, ("fault", False, ())),
+        (
+            {"work": "+a -b", "base": "+a -b", "base beside old": "+a +b"},
+            {"commits_before_plan": ((2, "old"),)},
+            ("failed", False, ()),
+        ),
+        # A library counts as it will be after the merge, and stands in only while it is unmerged.
+        ({"work beside merged": "+a -b"}, {}, ("failed", False, ())),
+        ({"work beside merged": "+a -b"}, {"pinned_libraries": (2,)}, ("passed", False, ())),
+        ({"work beside planned": "+a -b"}, {"heads": (1, 2)}, ("failed", False, ())),
+        ({"work": "+a -b", "work linked": "+a +b"}, {}, ("failed", False, ())),
+        ({"work": "+a -b", "work linked": "+a +b"}, {"heads": (1, 2)}, ("passed", False, ())),
+    ],
+)
+async def test_merge_passes_only_without_a_new_failure(session, repository, monkeypatch, *, runs, order, reported):
+    repository.runs = runs
+    repository.add_library()
+
+    report = await run_merge_test(session, monkeypatch, **order)
+
+    assert (report.outcome, report.has_old_failures, report.unchecked_commands) == reported
+    assert report.has_stand_ins == ("heads" in order)
+
+
+async def test_remembered_failure_of_the_base_excuses_no_merge(session, repository, monkeypatch, tmp_path):
+    repository.runs = {"base": "+a -b"}
+    await (await prepare_base(repository.parts, HEAD.base, tmp_path / "log")).run(not_before=0)
+    repository.runs = {"work": "+a -b"}
+
+    assert (await run_merge_test(session, monkeypatch)).new_failures == ("b",)
+
+
+async def test_failure_of_a_base_counts_only_if_it_happens_twice(repository, tmp_path):
+    repository.runs = {"base": ["+a -b", "+a +b"]}
+    baseline = await prepare_base(repository.parts, HEAD.base, tmp_path / "log")
+    assert (await baseline.run(not_before=0)).has_passed
+
+
+async def test_commit_that_was_excused_once_is_tested_again(repository, tmp_path):
+    repository.runs = {"base": "+a -b"}
+    base = await prepare_base(repository.parts, HEAD.base, tmp_path / "log")
+    await base.run(not_before=0)
+    repository.runs = {}
+    assert (await base.tester.run_unless_passed(base.target, base.surroundings)).has_passed
+
+
+OWN = "Add it\n\nEcos-Issue: 1"
+OTHER = "Add more\n\nEcos-Issue: 3"
+
+
+@pytest.mark.parametrize(
+    ("messages", "scene", "outcome", "pushes"),
+    [
+        ([OWN, OTHER], {}, "out", ["rest"]),
+        ([OWN], {"joined": (1,)}, "empty", ["base"]),
+        ([OWN, "By a person"], {"joined": (1,)}, "out", ["rest"]),
+        ([OWN, OTHER], {"conflicts": {"a.py": None}}, "conflict", []),
+        ([OWN, OTHER], {"findings": {"a.py": PathProblem.SECRET}}, "fault", []),
+        ([OWN, OTHER], {"reverted": WORKFLOW}, "fault", []),
+        ([f"{OWN}\nEcos-Issue: 3"], {}, "fault", []),
+        ([OWN], {}, "fault", []),
+        (["Reworded", OTHER], {}, "fault", []),
+        ([OWN, OTHER, "Revert\n\nEcos-Dropped: 1"], {}, "out", []),
+        ([OWN, "Revert\n\nEcos-Dropped: 1", OTHER], {}, "fault", []),
+    ],
+)
+async def test_revert_is_pushed_only_if_it_is_clean_and_takes_out_no_other_work(
+    session, monkeypatch, *, messages, scene, outcome, pushes
+):
+    report = await run_revert(session, monkeypatch, messages, **scene)
+    assert (report.outcome, session.pushes) == (outcome, pushes)
+
+
+@pytest.mark.parametrize(
+    ("base", "tests_first", "needs_repair"), [("+a +b", False, True), ("+a -b", False, False), ("+a -b", True, True)]
+)
+async def test_rest_of_a_pull_request_with_a_new_failure_needs_a_repair(
+    session, repository, monkeypatch, *, base, tests_first, needs_repair
+):
+    repository.runs = {"rest": "+a -b", "base": base}
+    repository.configure(tests_first=tests_first)
+
+    report = await run_revert(session, monkeypatch, [OWN, OTHER])
+
+    assert (report.needs_repair, report.passed is None) == (needs_repair, needs_repair)
+
+
+async def run_revert(session, monkeypatch, messages, *, joined=(1, 3), conflicts=None, findings=None, reverted="a.py"):
+    """Revert the issue 1 on a branch with these commit ``messages``, and return the report."""
+
+    async def read_commits(git, head, base):
+        added = [] if head == "head" else ["Revert\n\nEcos-Dropped: 1"]
+        return [BranchCommit(str(number), text) for number, text in enumerate(messages + added)]
+
+    async def read_diff(git, old, new):
+        return {} if new == f"built {old}" else {reverted if old == "head" else "b.py": None}
+
+    checkout = SimpleNamespace(tree=None, git=None, folder=SimpleNamespace(tree=None))
+    monkeypatch.setattr(reverting, "read_branch_commits", read_commits)
+    monkeypatch.setattr(revert, "read_branch_commits", read_commits)
+    monkeypatch.setattr(revert, "read_diff", read_diff)
+    monkeypatch.setattr(revert, "check_out_fresh", lambda *_: nullcontext(checkout))
+    monkeypatch.setattr(revert, "revert_commits", returning(("rest", conflicts)))
+    monkeypatch.setattr(revert, "check_changes", returning(findings))
+    monkeypatch.setattr(revert, "edit_description", returning(None))
+    job = RevertJob(**PULL, issue=1, language="en", joined_issues=joined, read_head="head", asked_at=0)
+    await session.run(revert, job)
+    return session.reports[0]
+
+
+NEEDS_NEW_PIN = {"head": "+a -b", "head linked": "+a +b"}
+
+
+@pytest.mark.parametrize(
+    ("runs", "scene", "reported", "pushes"),
+    [
+        ({}, {}, "head", []),
+        ({}, {"is_pin_merged": False}, "built v1", ["v1"]),
+        (NEEDS_NEW_PIN, {}, "built v1", ["v1"]),
+        (NEEDS_NEW_PIN, {"takes_reports": False}, "built v1", []),
+        (NEEDS_NEW_PIN, {"targets": []}, "release", []),
+        (NEEDS_NEW_PIN | {"v1": "+a -b"}, {}, "built v2", ["v2"]),
+        (NEEDS_NEW_PIN | {"v1": "+a -b", "v2": "+a -b"}, {}, "fails", []),
+        (NEEDS_NEW_PIN | {"v1": "+a -b", "base": "+a -b"}, {}, "built v2", ["v2"]),
+        ({"head": "+a -b"}, {}, "fails", []),
+        # Tests that pass nowhere in a fresh checkout are waived only for work that was published like that.
+        (dict.fromkeys(("head", "base", "v1"), "!"), {"only_in_workspace": True}, "built v1", ["v1"]),
+        (dict.fromkeys(("head", "base", "v1", "v2"), "!"), {"tested_commit": "head"}, "fault", []),
+        (dict.fromkeys(("head", "v1", "v2"), "!"), {"only_in_workspace": True}, "fails", []),
+    ],
+)
+async def test_pin_is_pushed_only_if_it_is_needed_passes_and_is_known_to_the_bot(
+    session, repository, monkeypatch, *, runs, scene, reported, pushes
+):
+    async def note_result(result, *_, **__):
+        session.reports.append(getattr(result, "commit", result))
+        return scene.get("takes_reports", True)
+
+    async def move_pins(_, targets):
+        return targets[0][1], []
+
+    library = SimpleNamespace(
+        id=2,
+        remote=LIBRARY,
+        library=None,
+        pin=SimpleNamespace(kind=PinKind.COMMIT, current="old", toolchain="python"),
+        history=SimpleNamespace(
+            merged_commit="merged", tags={}, is_on_default_branch=returning(scene.get("is_pin_merged", True))
+        ),
+        is_pin_outdated=returning(value=True),
+        list_targets=returning(scene.get("targets", ["v1", "v2"])),
+    )
+    reporter = SimpleNamespace(
+        report_pass=note_result,
+        report_unchanged_pass=note_result,
+        report_obstacle=note_result,
+        announce_push=lambda *_: None,
+    )
+    monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
+    monkeypatch.setattr(pin, "read_project_files", returning(None))
+    monkeypatch.setattr(pin, "find_pin", lambda *_: None)
+    monkeypatch.setattr(pin._PinJobRun, "_fetch_libraries", returning([library]))
+    monkeypatch.setattr(PinMover, "move_pins", move_pins)
+    repository.runs = runs
+    repository.add_library()
+    repository.configure(siblings=("acme/core",))
+    job = PinJob(
+        **PULL,
+        language="en",
+        head="head",
+        stage=PinStage.DUE,
+        issues=(),
+        libraries=(PinJobLibrary(repository="acme/core", id=2, pull_requests=()),),
+        tested_commit=scene.get("tested_commit", ""),
+        only_in_workspace=scene.get("only_in_workspace", False),
+        finished_commits=(),
+        is_awaited=False,
+    )
+
+    await session.run(pin, job)
+
+    assert (session.reports, session.pushes) == ([reported], pushes)
