@@ -49,3 +49,20 @@ class AccessHarness:
 
     async def build_caller(self, grant=AGENT_GRANT):
         return await build_caller(grant, self.access, self.ports)
+
+
+class RecordingCalls:
+    """Keeps what a handler submits, in place of a log. The id of a text is its words."""
+
+    def __init__(self, state=None, send=None, now=NOW):
+        self.replica = SimpleNamespace(state=state)
+        self.ports = SimpleNamespace(now=lambda: now, github=SimpleNamespace(send=send))
+        self.submitted = []
+
+    def build_text(self, words, item):
+        return SimpleNamespace(id=words, content=words)
+
+    async def submit(self, call, *texts):
+        self.submitted.append(call)
+
+    submit_and_await_decision = submit

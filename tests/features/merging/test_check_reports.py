@@ -91,6 +91,7 @@ RESULTS = {
     "passed for another event": ([run("success", 2, event="push"), run("failure")], [], "failed"),
     "check failed later": ([], [check("a", "failure", 2), check("a", "success")], "failed"),
     "check passed later": ([], [check("a", "success", 2), check("a", "failure")], "passed"),
+    "another App passed": ([], [check("a", "success", 2) | {"app": {"slug": "ci"}}, check("a", "failure")], "failed"),
     "another check passed": ([], [check("b", "success", 2), check("a", "failure")], "failed"),
     "ecos's gate": ([run("failure", name="ecos")], [check("ecos / dependencies", "failure")], "passed"),
     "ecos refused a configuration": ([], [check("ecos / configuration", "failure")], "failed"),

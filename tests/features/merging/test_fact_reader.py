@@ -25,7 +25,7 @@ from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, 
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
-from bot.vocabulary import IssueId, ItemState, Language, Permission, PinKind, PinStage, Relation
+from bot.vocabulary import FOREVER, IssueId, ItemState, Language, Permission, PinKind, PinStage, Relation
 from tests.features.merging.canned_harness import (
     HEAD,
     LONG_AGO,
@@ -477,3 +477,10 @@ EXPECTATIONS = {
 @pytest.mark.parametrize(("answers", "verdict"), **list_rows(EXPECTATIONS))
 def test_merge_waits_for_a_check_that_is_usual_required_or_may_still_start(answers, verdict):
     assert CannedDesk(answers=answers).judge() == verdict
+
+
+def test_stored_facts_say_that_the_library_which_stood_in_is_unmerged():
+    desk = CannedDesk(pin(APP))
+    use_stand_in(desk)
+    facts = collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP]
+    assert (facts.has_unmet_obstacle, facts.dependency_merged_at) == (True, FOREVER)

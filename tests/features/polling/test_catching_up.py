@@ -171,6 +171,7 @@ def test_issue_opened_during_a_sleep_can_be_inspected_right_after_waking():
     assert issue.title == "New"
 
 
+@pytest.mark.guard
 def test_agent_attempt_resumes_after_a_restart_only_once_its_repository_is_polled():
     laptop = Laptop()
     laptop.job()

@@ -1,5 +1,7 @@
 """What stops a running attempt, so that it spends and pushes no more."""
 
+import dataclasses
+
 import pytest
 
 from bot.features.runs.service.interruptions import (
@@ -8,8 +10,10 @@ from bot.features.runs.service.interruptions import (
     find_stop_for_pending_merge,
 )
 from bot.features.runs.service.issue_text import IssueChangeDetector, _describe_change, hash_issue_text
+from bot.features.runs.service.starting import AttemptStarter
 from bot.frozen import replace
 from bot.github.objects import FetchedItem
+from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.record.snapshots import Marks
@@ -17,12 +21,14 @@ from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApprov
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, ProfilePause, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import ItemKind, ItemState, Relation
-from tests.api.caller_harness import AccessHarness, build_agent_rows
+from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
 from tests.features.runs.booking_harness import (
     LASTING,
     SLOT,
@@ -31,6 +37,7 @@ from tests.features.runs.booking_harness import (
     build_run_row,
     build_running_state,
 )
+from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.state.harness import (
     ANNA,
     API,
@@ -40,6 +47,8 @@ from tests.state.harness import (
     NOW,
     OTHER_ISSUE,
     PULL,
+    WEB_ISSUE,
+    WEB_NAME,
     add_link,
     add_rows,
     change_item,
@@ -143,3 +152,35 @@ def test_issue_that_github_shows_as_edited_unlabelled_or_closed_gets_no_push(cha
     issue = FetchedItem(API_NAME, 1, ItemKind.ISSUE, ItemState.OPEN, "Title", "- [ ] One", ANNA, 0, 0, marks=marks)
     description = _describe_change(replace(issue, **change), "ready", hash_issue_text(issue.title, issue.body))
     assert word in description if word else description is None
+
+
+async def test_attempt_is_stopped_once_the_pull_request_of_its_plan_is_closed():
+    members = {ISSUE: JointRunMember(WEB_ISSUE, 1), OTHER_ISSUE: JointRunMember(WEB_ISSUE, 2, pull=PULL, branch="plan")}
+    rows = ((JOINT_RUN_MEMBERS, *member) for member in members.items())
+    state = change_item(add_rows(build_running_state(), *build_agent_rows(), *rows), PULL, state=ItemState.CLOSED)
+    interruption = find_interruption(await AccessHarness(state).build_caller(), book())
+    assert interruption == (Ending.STOPPED, "the pull request of its plan was closed")
+
+
+async def test_attempt_is_stopped_once_its_issue_is_on_hold():
+    caller = await build_runner([(REMOVED_WORK, ISSUE, RemovedWork(PULL))])
+    assert find_interruption(caller, book()) == (Ending.STOPPED, "the issue is on hold")
+
+
+def test_heartbeat_stops_an_attempt_whose_issue_somebody_elses_pull_request_closes():
+    harness = RunHarness()
+    job = harness.job()
+    harness.act(acts.OpenPull("anna", WAZAA, "Fix", f"Closes #{job.number}", NUMBER, {"a.py": "1"}))
+    harness.settle()
+    assert harness.beat(job).stop is Ending.STOPPED
+
+
+@pytest.mark.parametrize(
+    "rows", [build_agent_rows(WEB_NAME), [(RIVAL, SINGLE_ROW_KEY, RivalInstallation(ISSUE, 0))]], ids=["right", "rival"]
+)
+async def test_attempt_is_ended_and_not_resumed_if_it_could_not_start_now(rows):
+    caller = dataclasses.replace(await build_runner([REQUESTED, *rows]), holder=SLOT)
+    calls = RecordingCalls(caller.state)
+
+    assert await AttemptStarter(calls, None, None)._resume_attempt(caller) is None
+    assert [call.ending for call in calls.submitted] == [Ending.VANISHED]

@@ -114,3 +114,20 @@ def test_fields_that_each_update_of_a_tool_repeats_are_logged_once(tmp_path: Pat
     ]
     logged = [reader.feed_line(json.dumps({"params": {"update": update}})) for update in updates]
     assert logged == ["ls", None, "a.py", "ls"]
+
+
+def test_cost_counts_only_in_dollars_and_never_shrinks() -> None:
+    reader = AcpUpdateReader(Path())
+    for amount, currency in ((2, "USD"), (1, "USD"), (300, "JPY")):
+        reader.feed_line(json.dumps({"params": {"update": {"cost": {"amount": amount, "currency": currency}}}}))
+
+    assert reader.dollars == 2
+
+
+def test_cost_of_mini_swe_agent_comes_from_its_report_file(tmp_path: Path) -> None:
+    (tmp_path / "mini.json").write_text(json.dumps({"info": {"model_stats": {"instance_cost": 0.5}}}))
+    reader = READERS_BY_FORMAT["mini"](tmp_path)
+
+    reader.poll_report_file()
+
+    assert reader.dollars == 0.5

@@ -323,3 +323,9 @@ async def test_gh_cli_gets_a_dummy_token_instead_of_the_users_keyring_token(tmp_
 
     assert (job.workspace / "seen").read_text("utf-8").count("oauth_token: agents-have-no") == 2
     assert outside.read_text("utf-8") == "mine"
+
+
+async def test_agent_is_watched_with_the_minutes_and_dollars_of_its_job(tmp_path: Path) -> None:
+    progress = ProgramProgress()
+    await run_agent(replace(build_agent_job(tmp_path, command=sh("true")), minutes=2, dollars=3), "", progress)
+    assert (progress.most_seconds, progress.most_dollars) == (120, 3)
