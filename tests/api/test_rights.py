@@ -1,20 +1,27 @@
 """What the holder of a token may call, see and work on."""
 
+from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 
+from bot.api import event_stream
 from bot.api.calls import OperationRunner
+from bot.api.handlers import MessagingHandlers, report_item_status
 from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.api.rpc.server import has_right
 from bot.errors import Outage, UserMistake
-from bot.features.claims.tools.arguments import Ask, Discovered
+from bot.features.claims.tools import context
+from bot.features.claims.tools.arguments import Ask, Context, Discovered
 from bot.features.claims.tools.calls import resolve_claim_token
 from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
 from bot.features.claims.tools.discovery import build_placement, find_origin_item
 from bot.features.runs.arguments import List, ListSiblings
 from bot.features.runs.pin_arguments import ListPrivateDependencies
 from bot.features.runs.service.agent_callers import build_agent_caller
+from bot.features.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token
 from bot.features.runs.service.known_runners import KnownRunners
 from bot.features.runs.service.listing import build_listing
 from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
@@ -26,9 +33,12 @@ from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import Permission, Relation
+from bot.vocabulary import IssueId, Permission, Relation
+from bot.webhooks.request_body import BodyRefused
 from tests.api.caller_harness import AGENT_GRANT, AccessHarness, build_agent_rows
+from tests.features.runs.booking_harness import build_attempt, build_run_row
 from tests.state.harness import (
     ANNA,
     API,
@@ -305,3 +315,75 @@ async def test_agent_learns_of_no_run_or_pull_request_in_a_repository_that_is_hi
     listing = build_listing(caller, List(), KnownRunners(), can_go_on=True)
     assert [(row.item, row.pull_request) for row in listing.runs] == [("acme/web#1", None)]
     assert "acme/api" not in str(caller.describe_status(WEB_ISSUE))
+
+
+async def test_runner_is_not_told_the_name_of_a_hidden_repository_that_its_issue_was_built_on():
+    basis = IssueId(WEB, 9)
+    state = build_state(
+        *build_agent_rows(API_NAME),
+        (JOINT_RUN_MEMBERS, ISSUE, JointRunMember(OTHER_ISSUE, 10, needs=(basis,))),
+        (JOINT_RUN_MEMBERS, WEB_ISSUE, JointRunMember(OTHER_ISSUE, 9, pull=basis)),
+    )
+    siblings = await list_siblings(await AccessHarness(state).build_caller(), ListSiblings("coder", "acme/api", (1,)))
+    assert (siblings.allowed, siblings.withheld) == ((), ())
+
+
+@pytest.mark.parametrize(("own", "other", "is_given"), [(ISSUE, DOCS_ISSUE, True), (DOCS_ISSUE, ISSUE, False)])
+async def test_runners_agent_gets_no_plan_file_whose_code_its_issues_readers_may_not_see(
+    monkeypatch, own, other, is_given
+):
+    monkeypatch.setattr(context, "read_full_text", lambda *_: "The plan")
+    harness = AccessHarness(build_state(*build_agent_rows(), trust=TRUST))
+    caller = await harness.build_caller(replace(AGENT_GRANT, only=own))
+    collector = context._ContextCollector(caller, with_untrusted=False)
+    assert bool(collector.read_full_text(other, {"text": "A body"})) is is_given
+
+
+@pytest.mark.parametrize(("own", "is_shown"), [((), True), ((WEB_NAME,), False)])
+async def test_status_and_context_name_no_linked_item_that_is_hidden_from_the_agent(monkeypatch, own, is_shown):
+    state = add_link(build_state(*build_agent_rows(*own), trust=TRUST), PULL, Relation.CLOSES, WEB_ISSUE)
+    harness = AccessHarness(state)
+    harness.access.labels.fetch_names = AsyncMock(return_value=[])
+    monkeypatch.setattr(context._ContextCollector, "_fetch_comments", AsyncMock(return_value=()))
+    monkeypatch.setattr(context, "add_pull_report_to_context", AsyncMock(return_value={}))
+    read_sessions = AsyncMock(return_value={"sessions": [], "session_notes": []})
+    for report in (report_item_status, partial(context.build_context_report, read_sessions)):
+        assert ("acme/api" in str(await report(await harness.build_caller(), Context("acme/web#1")))) is is_shown
+
+
+async def test_dry_run_shows_a_runner_only_what_the_token_of_the_issue_would_see():
+    caller = await AccessHarness(build_state()).build_caller(OPERATOR_GRANT)
+    scoped = _build_issue_scoped_caller(caller, SimpleNamespace(item="acme/api#1"))
+    assert (scoped.sees, scoped.works, scoped.grant.only) == ({API, DOCS}, {API, DOCS}, ISSUE)
+
+
+async def test_runner_names_no_attempt_of_another_profile_by_its_token():
+    own, foreign = (replace(build_attempt(token), profile=name) for token, name in ((10, "coder"), (11, "other")))
+    caller = await AccessHarness(build_state(*build_agent_rows(), build_run_row(own, foreign))).build_caller()
+    assert _find_attempts_by_token(caller, (10, 11)) == ((ISSUE, 10),)
+
+
+@pytest.mark.parametrize("handler", [MessagingHandlers.take_job, MessagingHandlers.report_on_job])
+async def test_worker_takes_and_reports_only_jobs_of_its_own_queues(handler):
+    worker = await AccessHarness(build_state()).build_caller(WORKER_GRANT)
+    with pytest.raises(UserMistake, match="is for crews only"):
+        await handler(MessagingHandlers(None), worker, SimpleNamespace(queue="other"))
+
+
+def build_event_stream(authenticate):
+    access = AccessHarness(build_state(*build_agent_rows())).access
+    return event_stream.EventStreamEndpoint(Mock(), access, authenticate, SimpleNamespace(fault=None))
+
+
+@pytest.mark.parametrize("grant", [ISSUE_GRANT, WORKER_GRANT, replace(AGENT_GRANT, name="removed")])
+def test_no_events_are_read_with_the_token_of_an_issue_a_worker_or_a_removed_agent(grant):
+    assert build_event_stream(lambda _: AGENT_GRANT)._admit_reader(None) == AGENT_GRANT
+    with pytest.raises((BodyRefused, UserMistake)):
+        build_event_stream(lambda _: grant)._admit_reader(None)
+
+
+async def test_open_event_stream_ends_once_its_token_is_revoked():
+    stream = build_event_stream(Mock(side_effect=BodyRefused(401, "revoked")))
+    subscription = Mock(follow=False, reader=Mock(read=AsyncMock(return_value=[])))
+    with pytest.raises(BodyRefused):
+        _ = [chunk async for chunk in stream._generate_chunks(subscription)]

@@ -18,6 +18,7 @@ from bot.dashboard.pages.deliveries import _refers_only_to, may_open_cause
 from bot.dashboard.proposals.page import read_draft_text
 from bot.dashboard.review import dropping
 from bot.dashboard.review.proofs import fit_plan_review
+from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.runs.access import can_see_profile, may_read_transcript
 from bot.dashboard.runs.usage import may_see_cost
 from bot.dashboard.starting.command_forms import handle_command_buttons
@@ -45,7 +46,7 @@ from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.vocabulary import HOUR, Permission, Relation, RepoName
 from tests.api.caller_harness import AccessHarness, build_agent_rows
-from tests.features.runs.booking_harness import build_attempt, build_run_row
+from tests.features.runs.booking_harness import build_account_row, build_attempt, build_run_row
 from tests.state.harness import (
     ANNA,
     API,
@@ -393,3 +394,24 @@ async def test_link_and_upstream_item_of_hidden_work_do_not_exist_for_a_viewer(r
     viewer, _ = await build_viewer(ANNA, roles, change_repository(state, DOCS, installation=None))
     assert (DOCS_ISSUE in viewer.audience.state.items) is is_shown
     assert [link.target for link in viewer.audience.state.links] == ([DOCS_ISSUE] if is_shown else [])
+
+
+@pytest.mark.parametrize(
+    ("roles", "shows_output", "dollars"),
+    [({API: "write", WEB: "read"}, True, 2), ({API: "write"}, False, 2), ({API: "triage", WEB: "read"}, False, None)],
+)
+async def test_page_of_a_run_shows_its_output_like_a_transcript_and_its_cost_to_writers(roles, shows_output, dollars):
+    run = build_run_row(build_attempt(cost=2_000_000))
+    state = build_state(run, (RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "head", sources=(WEB,)),)))
+    viewer, parts = await build_viewer(ANNA, roles, state)
+    page = await run_pages._show_run(viewer, Request(parts, {"owner": "acme", "repo": "api", "number": 1}, {}))
+    assert (page["output"] is not None, page["attempts"][0].dollars) == (shows_output, dollars)
+
+
+@pytest.mark.parametrize(
+    ("user", "role", "shows_use"), [(BOB, "read", [True]), (ANNA, "write", [False]), (ANNA, "triage", [])]
+)
+async def test_profile_is_listed_for_who_may_pause_it_and_its_use_only_for_its_user(user, role, shows_use):
+    state = build_state(*build_agent_rows(API_NAME, user=BOB), build_account_row(profile="coder"))
+    rows = await run_pages._list_profile_rows(*await build_viewer(user, {API: role}, state))
+    assert [row.today is not None for row in rows] == shows_use

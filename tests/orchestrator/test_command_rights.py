@@ -6,6 +6,8 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.holds.answers import track_answers
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.rule import _decide_reaction
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.links.handlers import find_thread_for_link
 from bot.features.runs.drops.facts import DropEffects
 from bot.features.split.facts import SPLITS, Split
 from bot.frozen import replace
@@ -14,11 +16,12 @@ from bot.orchestrator.inputs.situation import build_situation, build_text_reques
 from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.action import Reply
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
-from bot.record.link import Provenance
+from bot.record.link import Link, LinkDeclinedByCommand, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import STAND_IN_USER_ID
-from bot.record.policy import Agent
+from bot.record.policy import Agent, Levels
 from bot.record.snapshots import Actor, CommentSnapshot, Source
 from bot.runner.publishing.disarm import disarm_text, quote_disarmed
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
@@ -26,24 +29,29 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
-from bot.vocabulary import HOUR, Permission, Relation
+from bot.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from tests.state import harness
 from tests.state.harness import (
     ANNA,
     API,
+    API_NAME,
     APP,
     BOB,
     BOT,
     DOCS,
     DOCS_ISSUE,
+    DOCS_NAME,
     INSTALLATION,
     ISSUE,
     NOW,
     OTHER_ISSUE,
     PULL,
+    WEB,
+    WEB_NAME,
     add_link,
     apply_facts,
     build_state,
+    change_item,
 )
 
 AGENT = Agent("helper", bot=BOT.login)
@@ -235,3 +243,40 @@ def test_stop_at_a_pull_request_stops_no_issue_of_another_repository(issue, is_s
 @pytest.mark.parametrize(("examined", "dropped"), [(ISSUE, [ISSUE]), (DOCS_ISSUE, [])])
 def test_drop_is_only_for_the_issue_at_which_the_right_was_checked(examined, dropped):
     assert [*DROPS.of(press_button(build_state(), ISSUE, "drop", details=[DropEffects(examined)]))] == dropped
+
+
+def test_link_needs_one_end_in_the_repository_of_the_comment():
+    state = build_state(trust=((API_NAME, WEB_NAME),))
+    decision = decide_comment("/ecos link acme/docs#1 from acme/web#1", {API: Permission.ADMIN}, state)
+    assert list_mistakes(decision) == [MistakeKind.LINK_ELSEWHERE]
+
+
+@pytest.mark.parametrize(("repos", "thread"), [({API}, ISSUE), ({DOCS}, None), ({WEB}, None)])
+def test_agent_links_only_from_an_end_where_it_works_and_whose_readers_may_know_the_other(repos, thread):
+    assert find_thread_for_link(Link(ISSUE, Relation.DEPENDS_ON, DOCS_ISSUE), repos, build_state()) == thread
+
+
+@pytest.mark.parametrize(("item", "is_rejected"), [(ISSUE, True), (DOCS_ISSUE, False)])
+def test_draft_is_judged_only_in_its_own_thread(item, is_rejected):
+    draft = Draft(item, DraftPurpose.LINK_THEORY, Provenance(BOB.id, BOB.login, Permission.WRITE), NOW, body="text")
+    state = press_button(build_state((OPEN_DRAFTS, "1f0c7a2e", draft)), ISSUE, "reject", "1f0c7a2e")
+    assert ("1f0c7a2e" not in OPEN_DRAFTS.of(state)) is is_rejected
+
+
+@pytest.mark.parametrize(
+    ("role_at_pull", "pull_state", "is_removed"),
+    [
+        (Permission.WRITE, ItemState.OPEN, True),
+        (Permission.TRIAGE, ItemState.OPEN, False),
+        (Permission.TRIAGE, ItemState.CLOSED, False),
+        (Permission.TRIAGE, ItemState.MERGED, True),
+    ],
+)
+def test_dependency_of_a_gated_pull_request_is_removed_only_with_write_rights_there(
+    role_at_pull, pull_state, is_removed
+):
+    state = build_state(checks=Levels(CheckLevel.GATE), trust=((API_NAME, DOCS_NAME),))
+    state = change_item(state, DOCS_ISSUE, kind=ItemKind.PULL_REQUEST, state=pull_state)
+    state = add_link(state, DOCS_ISSUE, Relation.DEPENDS_ON, ISSUE)
+    decision = decide_comment("/ecos unlink #1 from acme/docs#1", {API: Permission.ADMIN, DOCS: role_at_pull}, state)
+    assert any(isinstance(fact, LinkDeclinedByCommand) for fact in decision.facts) is is_removed

@@ -29,3 +29,25 @@ def test_waiting_runner_is_refused_once_its_token_is_revoked(monkeypatch):
     harness.comment_and_settle("anna", harness.issue, "/ecos stop")
     with pytest.raises(UserMistake, match="revoked while this call waited"):
         harness.run(harness.request(build_grant("ada"), harness.build_next_request(wait=1)))
+
+
+def test_runner_starts_no_issue_of_an_outsider_whose_rights_it_has_yet_to_learn():
+    harness = RunHarness()
+    wish = harness.create_issue("rita", "WAZAA", "A wish")
+    harness.settle()
+    assert harness.next(plan=None, issue=wish).job is None
+
+
+def test_naming_an_issue_without_requesting_it_does_not_replace_its_label():
+    harness = RunHarness(needs_label=True)
+    assert harness.next(plan=None, issue=harness.issue).job is None
+
+
+def test_repair_is_not_resumed_after_a_bot_edited_its_issue():
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    harness.comment_and_settle("anna", harness.issue, "/ecos repair")
+    harness.job(lasting=3_600)
+    harness.edit_body("renobot", harness.issue, harness.get_body(harness.issue) + "And more.")
+    harness.settle()
+    assert harness.next().job is None

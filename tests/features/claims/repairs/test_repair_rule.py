@@ -7,6 +7,7 @@ from bot.features.claims.messages import WorkRefusalReason
 from bot.features.claims.repairs.commands import RepairRefused, RepairWaits
 from bot.features.claims.repairs.rules import begin_repair, finish_repair
 from bot.features.claims.repairs.tracking import find_pull_maker, track_repairs
+from bot.features.claims.rules import find_status_refusal
 from bot.features.claims.tools.repairs import find_repairable_pull, list_issues_to_repair
 from bot.frozen import replace
 from bot.orchestrator.rules.command import handle_commands
@@ -17,8 +18,10 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Ru
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, MARKS, TERMINAL_HOLDER, Claim, ClaimHolder, ClaimStage, StoredMarks
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request, get_repair_state
-from bot.vocabulary import HOUR, Permission, Relation
+from bot.vocabulary import HOUR, IssueId, Permission, Relation
+from bot.work.status import WorkModel
 from tests.api.caller_harness import AccessHarness, build_agent_rows
 from tests.state.harness import (
     ANNA,
@@ -168,3 +171,11 @@ async def test_agent_is_offered_a_repair_only_if_it_may_work_at_the_issue_and_th
     caller = await AccessHarness(state, {(ANNA, API): at_pull, (ANNA, DOCS): at_issue}).build_caller()
     assert bool(list_issues_to_repair(caller, caller.build_work_model())) is is_offered
     assert find_repairable_pull(caller, DOCS_ISSUE) == (PULL if at_pull == "triage" else None)
+
+
+@pytest.mark.parametrize("is_runner", [True, False])
+def test_only_a_runner_repairs_a_pull_request_that_builds_on_an_unmerged_one(is_runner):
+    member = JointRunMember(OTHER_ISSUE, 10, needs=(IssueId(DOCS, 9),), pull=PULL)
+    work = WorkModel(build_pull_state((JOINT_RUN_MEMBERS, ISSUE, member)), lambda _: True, NOW)
+    call = WorkCalled(ISSUE, WorkCallVerb.CLAIM, MAKER, pull=PULL)
+    assert (find_status_refusal(call, work, is_runner=is_runner) is None) is is_runner
