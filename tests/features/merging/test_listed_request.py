@@ -13,6 +13,8 @@ from bot.features.merging.listing import fetch_merge_listing
 from bot.features.merging.selection import select_pulls
 from bot.features.merging.tools.service import request_merge
 from bot.frozen import replace
+from bot.orchestrator.say.audience import Audience
+from bot.record.fact import RepositoryObserved
 from bot.record.policy import Agent, Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
@@ -26,10 +28,10 @@ from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTe
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairReason, RepairState, Request
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
-from bot.vocabulary import Relation
+from bot.vocabulary import Relation, Visibility
 from tests.api.caller_harness import RecordingCalls
 from tests.features.merging.canned_harness import HEAD, LONG_AGO, NEW, USER_IDS, CannedDesk, pin, show_pull, show_user
-from tests.features.merging.judge_harness import ANNA, APP, ISSUE, LIB, NOW, list_rows, wait
+from tests.features.merging.judge_harness import ANNA, APP, ISSUE, LIB, NOW, SITE, list_rows, wait
 
 SHOWN_LIB = ShownPull("acme/lib#9", HEAD, "main")
 SHOWN_APP = ShownPull("acme/app#9", HEAD, "main")
@@ -177,3 +179,16 @@ def test_list_warns_of_an_open_issue_whose_work_has_left_its_pull_request():
     listing = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send))
     caveats = asyncio.run(add_removal_caveats((), listing.pulls, desk.state, desk.send))
     assert [(caveat.item, caveat.why) for caveat in caveats] == [(ISSUE, "work-removed")]
+
+
+def test_command_that_waives_checks_names_nothing_private_in_a_public_thread():
+    desk = CannedDesk(pin(despite_checks=True), pin(APP))
+    public = desk.state.repositories[APP.repo].snapshot
+
+    def hide(item):
+        snapshot = replace(desk.state.repositories[item.repo].snapshot, visibility=Visibility.PRIVATE)
+        desk.tell(RepositoryObserved(snapshot, 1))
+        return format_waiver_command(APP, Audience(desk.state, lambda _: None, "", public))
+
+    assert hide(LIB) == "/ecos merge --despite-checks-of acme/app#9"
+    assert hide(SITE) == "/ecos merge --despite-checks"

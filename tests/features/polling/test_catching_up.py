@@ -260,3 +260,15 @@ def test_runner_is_told_when_polling_pauses_to_keep_the_rate_limit_reserve(monke
     laptop.wait(MINUTE)
 
     assert "rate limit lets ecos read again at" in laptop.next().message
+
+
+@pytest.mark.guard
+def test_finished_work_is_not_pushed_if_ecos_cannot_catch_up_after_a_sleep():
+    laptop = Laptop()
+    job = laptop.job(lasting=3_600)
+    laptop.sleep(NIGHT)
+
+    with fail_github_calls(GitHubAnswer(404, {}, {"message": "Not Found"}), "/WAZAA/issues"):
+        answer = laptop.wait(10 * MINUTE).check_before_push(job)
+
+    assert answer.stop is AgentAttemptEnding.PUSH_FAILED

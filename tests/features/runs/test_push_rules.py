@@ -3,6 +3,7 @@
 import pytest
 
 from bot.features.runs.facts import EndCalled
+from bot.features.runs.joint_facts import MemberChanged
 from bot.features.runs.push_facts import PushAbandoned, PushCalled, PushedWorkFound
 from bot.features.runs.push_rules import decide_push, find_pull_for_pending_push
 from bot.features.runs.rules import decide_runner_call
@@ -11,6 +12,7 @@ from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.attempts import AGENT_RUNS, Usage, get_profile_account
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, CommitResult, find_commit_result
 from bot.state.feature_tables.repairs import REPAIRS, list_open_repair_requests
@@ -143,3 +145,11 @@ def test_repair_that_is_found_uses_a_turn_and_answers_its_request_only_if_it_was
 def test_attempt_that_has_counted_already_does_not_count_again_when_its_work_is_found():
     state = decide(build_running_state(), ANNOUNCEMENT, replace(VANISHED, ending=Ending.CRASHED), FOUND)
     assert AGENT_RUNS.of(state)[ISSUE].used == get_profile_account(PROFILE, state).today == Usage(1)
+
+
+@pytest.mark.parametrize("needs", [(), (DOCS_ISSUE,)])
+def test_found_work_that_builds_on_other_work_of_its_plan_is_tested_again(needs):
+    push = PendingPush(PROFILE, RUNNER, TOKEN, member=JointRunMember(OTHER_ISSUE, TOKEN, needs))
+    state = add_rows(decide(build_running_state(), VANISHED), (PENDING_PUSHES, ISSUE, push))
+    facts = decide_push(FOUND, build_situation(state)).facts
+    assert next(fact for fact in facts if isinstance(fact, MemberChanged)).member.needs_retest is bool(needs)

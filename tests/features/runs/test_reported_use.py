@@ -16,10 +16,13 @@ from bot.features.runs.service.units import (
 )
 from bot.features.runs.watcher import STARTUP_GRACE_PERIOD, LostAttemptWatcher, build_vanished_end_call
 from bot.frozen import replace
+from bot.github.port import GitHubAnswer
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import ProfilePause, ReviewBooking
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimStage
+from bot.vocabulary import Relation
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
+from tests.features.merging.canned_harness import show_pull
 from tests.features.runs.booking_harness import (
     LASTING,
     PROFILE,
@@ -32,7 +35,7 @@ from tests.features.runs.booking_harness import (
     build_running_state,
 )
 from tests.features.runs.run_harness import RunHarness
-from tests.state.harness import ISSUE, NOW, add_rows, build_state
+from tests.state.harness import ISSUE, NOW, PULL, add_link, add_rows, build_state
 
 pytestmark = pytest.mark.anyio
 
@@ -145,3 +148,16 @@ def test_runner_keeps_to_its_own_dollars_and_the_operators_slots_and_pays_for_a_
 
     answer = harness.beat(job, 60, 2)
     assert (answer.stop, round(answer.seconds_left)) == (AgentAttemptEnding.LIMIT, 530)
+
+
+@pytest.mark.parametrize(("branch", "ending"), [("ecos/1-work", "pull-request"), ("annas-work", "vanished")])
+async def test_lost_attempt_has_succeeded_only_if_the_closing_pull_request_is_from_its_branch(branch, ending):
+    shown = show_pull(PULL)
+    shown["head"]["ref"] = branch
+
+    async def send(_):
+        return GitHubAnswer(200, body=shown)
+
+    state = add_link(build_running_state(), PULL, Relation.CLOSES, ISSUE)
+    watcher = LostAttemptWatcher(SimpleNamespace(state=state, now=NOW, send=send), None)
+    assert (await watcher._build_end_call(PROFILE, book())).ending == ending
