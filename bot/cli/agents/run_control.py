@@ -134,7 +134,8 @@ def _describe_runner_state(row: runs.ProfileRow) -> str:
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
     if not row.is_asking:
-        return f"not connected. If you have not started one, run `ecos run --agent {row.name}`."
+        command = f"`ecos run` with the token of {row.name}" if row.has_token else f"`ecos run --agent {row.name}`"
+        return f"not connected. If you have not started one, run {command}."
     if row.obstacle or row.reached_daily_limit:
         return "connected, but held up for the reason above"
     return "waits for work"

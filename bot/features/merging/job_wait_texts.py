@@ -3,6 +3,7 @@
 from bot.features.merging.check_waivers import find_requested_item, format_waiver_command
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.job_waits import JobObstacle, JobWait, find_untaken_job
+from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 
@@ -16,6 +17,8 @@ def explain_job_wait(pull: IssueId, wait: JobWait, audience: Audience, language:
         kind=wait.kind,
         obstacle=(wait.obstacle or JobObstacle.NO_RUNNER).value,
         profile=wait.profile or "PROFILE",
+        has_token=is_run_with_token(wait.profile, audience.state),
+        closest=wait.closest,
         waiver=format_waiver_command(pull, audience),
         thread=audience.render_item_link(item) if audience.where and item != pull else "",
     )

@@ -530,6 +530,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The part of ``seconds`` that reviews have used."""
     review_dollars: float = 0
     """The part of ``dollars`` that reviews have used."""
+    has_token: bool = False
+    """Whether ``name`` is the agent of a token, whose runner's profile may have any name."""
 
 
 class RunListing(Struct, frozen=True):

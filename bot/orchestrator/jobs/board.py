@@ -176,6 +176,12 @@ class JobBoard:
             return None
         return next((obstacle for obstacle in reversed(JobObstacle) if obstacle in obstacles), JobObstacle.NO_RUNNER)
 
+    def list_takers_lacking(self, job: Job, obstacle: JobObstacle | None) -> list[Taker]:
+        """List the connected runners that are there for ``job``, but that ``obstacle`` keeps from it."""
+        if obstacle in (None, JobObstacle.NO_RUNNER):
+            return []
+        return [taker for taker in self.takers if self._find_obstacle(job, taker) is obstacle]
+
     def is_turn_of(self, taker: Taker, job: Job, now: Instant) -> bool:
         """Return whether ``taker`` gets ``job`` now. An agent does one job of each kind at a time."""
         if find_job_obstacle(job, taker) or not _is_ready_for(job, taker) or self.find_lease(job.subject):

@@ -34,6 +34,8 @@ class JobWait:
     """When the job was asked for, which tells it from an earlier one."""
     obstacle: JobObstacle | None
     """What the closest runner lacks, or None if one has come since."""
+    closest: str = ""
+    """The agent of that runner, if it works in the pull request's repository, whose readers may know it then."""
 
     def is_for_same_job(self, other: "JobWait") -> bool:
         return (self.kind, self.since) == (other.kind, other.since)

@@ -5,6 +5,7 @@ request must pass without it before it is merged. ``features/runs`` writes the t
 """
 
 from bot.frozen import dataclass
+from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, is_awaiting_merge
 from bot.state.model import State
@@ -93,6 +94,15 @@ def get_pull_tests(pull: IssueId, state: State) -> PullTests:
 def find_commit_result(pull: IssueId, commit: str, state: State) -> CommitResult | None:
     results = get_pull_tests(pull, state).results
     return next((result for result in results if result.commit == commit), None)
+
+
+def is_run_with_token(name: str, state: State) -> bool:
+    """Return whether the runner of the agent ``name`` has a token, so that its profile may have any name."""
+    agent = find_agent_by_name(name, state)
+    if agent and (agent.repositories or agent.user):
+        return True
+    results = (result for tests in PULL_TESTS.of(state).values() for result in tests.results)
+    return any(result.is_remote and result.profile == name for result in results)
 
 
 def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> CommitResult | None:

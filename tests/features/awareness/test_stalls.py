@@ -48,6 +48,17 @@ def test_each_cause_has_a_text_that_names_its_item(language):
         assert harness.issue in render_turn(turn, view(harness), language), cause
 
 
+@pytest.mark.parametrize("language", Language)
+def test_missing_runner_of_an_agent_with_a_token_is_not_started_by_that_name(language):
+    harness = RunHarness(policy=STRICT)
+    words = render_turn(
+        Turn(harness.get_item_id(harness.issue), TurnCause.NO_RUNNER, None, "ada"), view(harness), language
+    )
+
+    assert "`ecos run` " in words
+    assert "--agent" not in words
+
+
 def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects():
     harness = RunHarness(2, policy=STRICT)
     assert list_stalls(harness) == [], "agents were not asked"

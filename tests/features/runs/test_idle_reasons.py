@@ -10,7 +10,7 @@ from bot.features.runs.service.issue_selector import _name_visible_issues
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import DAY, IssueId
-from tests.features.claims.harness import MINUTE
+from tests.features.claims.harness import MINUTE, build_grant
 from tests.features.runs.run_harness import PROFILE, RunHarness, start_polling
 
 HELD_UP = "  runner: connected, but held up for the reason above"
@@ -37,6 +37,15 @@ def test_status_says_whether_a_runner_asks_for_work():
     harness.next()
     harness.wait(MINUTE)
     assert advice in describe_runner(harness), "the runner was killed"
+
+
+@pytest.mark.slow
+def test_status_does_not_take_the_agent_of_a_token_for_a_profile():
+    harness = RunHarness()
+
+    (profile,) = harness.run(harness.request(build_grant("ada"), runs.List())).profiles
+
+    assert [*_render_profile(profile)][-1].endswith("run `ecos run` with the token of ada.")
 
 
 def test_reached_daily_limit_comes_with_the_command_that_raises_it():

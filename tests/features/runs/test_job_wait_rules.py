@@ -11,15 +11,18 @@ from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.jobs.board import MAX_UNLEASED_CHECKS, JobBoard
 from bot.orchestrator.jobs.job import Job
+from bot.record.policy import Agent
+from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.job_waits import JOB_WAITS, JobObstacle, JobWait, is_waiting_only_for_runner
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, PinnedPull
-from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.pull_tests import PULL_TESTS, is_run_with_token
 from bot.vocabulary import IssueId, Language
 
 ASKED_AT = 1_000
 ABSENT = JobWait("merge_test", "kilo", ASKED_AT, JobObstacle.NO_RUNNER)
 UNGRANTED = replace(ABSENT, obstacle=JobObstacle.NOT_GRANTED)
+OTHER_UNGRANTED = replace(UNGRANTED, closest="second")
 SERVED = replace(ABSENT, obstacle=None)
 LATER = replace(ABSENT, since=ASKED_AT + 1)
 LIBRARY, PROGRAM, OTHER = (IssueId(repo, 1) for repo in (1, 2, 3))
@@ -37,6 +40,7 @@ LIBRARY, PROGRAM, OTHER = (IssueId(repo, 1) for repo in (1, 2, 3))
         pytest.param(ABSENT, [SERVED], SERVED, id="a runner comes"),
         pytest.param(ABSENT, [ABSENT, UNGRANTED] * GRACE_CHECKS, ABSENT, id="another reason comes and goes"),
         pytest.param(ABSENT, [UNGRANTED] * GRACE_CHECKS, UNGRANTED, id="another reason stays"),
+        pytest.param(UNGRANTED, [OTHER_UNGRANTED] * GRACE_CHECKS, OTHER_UNGRANTED, id="another agent lacks the same"),
         pytest.param(SERVED, [ABSENT] * (RETURN_CHECKS - 1), SERVED, id="the runner may come again"),
         pytest.param(SERVED, [ABSENT] * RETURN_CHECKS, ABSENT, id="the runner stays away"),
         pytest.param(ABSENT, [LATER], None, id="a new job has its own grace"),
@@ -112,12 +116,16 @@ def test_job_that_a_runner_without_leases_has_got_lacks_no_runner_for_a_while():
     assert board.explain_wait(job) is JobObstacle.NO_RUNNER
 
 
+def word_wait(language, kind, obstacle, *, has_token=False, closest=""):
+    names = {"profile": "kilo", "has_token": has_token, "closest": closest}
+    waiver = "/ecos merge --despite-checks"
+    return TEXTS[language].job_wait(kind=kind, obstacle=obstacle.value, waiver=waiver, thread="", **names)
+
+
 @pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
 def test_each_kind_and_obstacle_has_its_own_words_and_only_a_test_can_be_waived(language):
     words = {
-        (kind, obstacle): TEXTS[language].job_wait(
-            kind=kind, obstacle=obstacle.value, profile="kilo", waiver="/ecos merge --despite-checks", thread=""
-        )
+        (kind, obstacle): word_wait(language, kind, obstacle)
         for kind in ("merge_test", "pin", "revert")
         for obstacle in JobObstacle
     }
@@ -127,3 +135,39 @@ def test_each_kind_and_obstacle_has_its_own_words_and_only_a_test_can_be_waived(
         assert "`ecos run --agent kilo`" in text
         assert ("--jobs" in text) == (obstacle is JobObstacle.NOT_GRANTED)
         assert ("--despite-checks" in text) == (kind == "merge_test")
+
+
+@pytest.mark.parametrize(
+    ("agent", "is_remote", "has_token"),
+    [
+        (None, False, False),
+        (Agent("kilo"), False, False),
+        (Agent("kilo"), True, True),
+        (Agent("kilo", user="anna"), False, True),
+        (Agent("kilo", repositories=("shop/api",)), False, True),
+    ],
+)
+def test_agent_has_a_token_if_it_was_added_or_has_reported_with_one(agent, is_remote, has_token):
+    tests = SimpleNamespace(results=[SimpleNamespace(profile="kilo", is_remote=is_remote)])
+    tables = {AGENTS.name: {"kilo": agent}, PULL_TESTS.name: {LIBRARY: tests}}
+    state = SimpleNamespace(tables=tables, policy=SimpleNamespace(agents=()))
+
+    assert is_run_with_token("kilo", state) == has_token
+    assert not is_run_with_token("other", state)
+
+
+@pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
+@pytest.mark.parametrize("obstacle", JobObstacle)
+def test_advice_for_an_agent_with_a_token_names_no_profile_and_no_command_of_the_operator(language, obstacle):
+    text = word_wait(language, "revert", obstacle, has_token=True)
+
+    assert "`kilo`" in text
+    assert not any(command in text for command in ("--agent", "ecos up", "ecos drop"))
+
+
+@pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
+def test_advice_names_the_agent_of_the_connected_runner_and_where_the_commands_are(language):
+    for obstacle in {*JobObstacle} - {JobObstacle.NO_RUNNER}:
+        assert "`second`" in word_wait(language, "pin", obstacle, closest="second")
+    assert "`ecos agent add second --jobs`" in word_wait(language, "pin", JobObstacle.NOT_GRANTED, closest="second")
+    assert "description" in word_wait(language, "pin", JobObstacle.COMMANDS)

@@ -75,7 +75,8 @@ def test_note_names_the_missing_grant_of_the_only_connected_runner():
         assert harness.run(harness.request(build_grant("other"), ask_for_jobs("other"))).job is None
         harness.wait(5_000)
 
-    assert "made without `--jobs`" in harness.ask(ListMerge(harness.plan)).request[0].note
+    note = harness.ask(ListMerge(harness.plan)).request[0].note
+    assert "the connected runner of `other` has a token that was made without `--jobs`" in note
 
 
 @pytest.mark.parametrize("downtime", [0, MAX_AGE_FOR_COMMENT])

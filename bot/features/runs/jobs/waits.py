@@ -57,10 +57,10 @@ def settle_wait(stored: JobWait | None, seen: Sequence[JobWait]) -> JobWait | No
     if stored and not stored.is_for_same_job(newest):
         stored = None
     if newest.obstacle is None:
-        return stored and replace(stored, obstacle=None)
+        return stored and replace(stored, obstacle=None, closest="")
     needed = RETURN_CHECKS if stored and stored.obstacle is None else GRACE_CHECKS
-    recent = [wait.obstacle for wait in seen[-needed:]]
-    if len(recent) < needed or None in recent or (stored and stored.obstacle in recent):
+    recent = seen[-needed:]
+    if len(recent) < needed or stored in recent or any(wait.obstacle is None for wait in recent):
         return stored
     # A runner that lacks something and comes now and then does not change the reason each time.
     return newest if stored is None or stored.obstacle is None or len({*recent}) == 1 else stored

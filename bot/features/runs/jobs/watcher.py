@@ -89,7 +89,10 @@ class JobWatcher(FeatureWorker):
             if job.awaited_since is None or job.readiness is not Readiness.READY:
                 continue
             if job.item and job.item in context.state.items and job.item not in self._seen:
-                wait = JobWait(job.kind, job.owners[0], job.awaited_since, board.explain_wait(job))
+                obstacle = board.explain_wait(job)
+                takers = board.list_takers_lacking(job, obstacle)
+                closest = min((taker.agent for taker in takers if job.item.repo in taker.works), default="")
+                wait = JobWait(job.kind, job.owners[0], job.awaited_since, obstacle, closest)
                 seen = earlier.get(job.item)
                 if not (seen and seen[-1].is_for_same_job(wait)):
                     seen = deque(maxlen=RETURN_CHECKS)

@@ -25,7 +25,7 @@ _MESSAGES_BY_STAGE = {
     "due": "The work of {issue} is still in {pull}, which is not merged until a runner of {profile} takes it out.",
     "conflict": (
         "The revert of {issue} has conflicts in {pull}, which ecos does not merge until they are resolved. "
-        "`ecos run --agent {profile}` gives them to an agent."
+        "A runner of {profile} gives them to an agent."
     ),
     "fault": "The revert of {issue} could not be pushed to {pull}. `ecos run logs '{pull}'` says why.",
     "out": "Dropped {issue}.",
@@ -71,7 +71,7 @@ def describe_progress(caller: Caller, request: types.FollowDrop) -> types.DropPr
         return types.DropProgress(stage=stage, message=message, waits_for_runner=True)
     message = _MESSAGES_BY_STAGE[stage]
     if stage == "out" and drop and drop.pull and list_repair_causes(drop.pull, state):
-        message += " {pull} needs a repair, which `ecos run --agent {profile}` gives to an agent."
+        message += " {pull} needs a repair, which a runner of {profile} gives to an agent."
     message = message.format(
         issue=get_issue_ref(state, issue),
         pull=drop and drop.pull and get_issue_ref(state, drop.pull),

@@ -22,6 +22,7 @@ from bot.state.feature_tables.attempts import (
     find_booking,
     find_intervention_reason,
 )
+from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import is_open_issue_in_served_repo
 
@@ -91,6 +92,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         reviewing=len(budget.running_reviews),
         review_seconds=today.review_time / 1000,
         review_dollars=today.review_cost / MICROS_PER_DOLLAR,
+        has_token=is_run_with_token(name, caller.state),
         obstacle=explain_pause_or_fault(budget, caller.build_work_model()),
     )
 

@@ -8,6 +8,7 @@ from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.stops import find_stopped_plan
@@ -28,6 +29,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
+        has_token=is_run_with_token(turn.profile, audience.state),
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull,
         label=audience.state.policy.agent_rules.runner_label or "",
