@@ -7,7 +7,7 @@ from typing import Any, cast
 import pytest
 from msgspec import structs
 
-from bot.features.runs.arguments import RunnerJob
+from bot.features.runs.arguments import JointBranchTarget, RunnerJob
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
@@ -16,9 +16,12 @@ from bot.record.proof import ModelReview, ReviewFinding
 from bot.runner.folder import Folder
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
+from bot.runner.publishing import delivery
 from bot.runner.publishing.delivery import WorkEvidence, build_commit_message, open_or_update_pull
+from bot.runner.publishing.joint_description import JoinedIssues
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.agents.jobs import build_agent_job
+from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
@@ -87,6 +90,16 @@ async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(tm
         assert words in body
     assert has_agent_mark(body)
     assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job)}"
+
+
+async def test_pull_request_of_a_plan_has_no_secret_of_its_title(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(delivery, "read_joined_issues", returning(JoinedIssues({})))
+    scene = Scene(tmp_path)
+
+    await scene.deliver(structs.replace(JOB, joint=JointBranchTarget(branch="ecos/1", title=f"Replace {KEY}")))
+
+    assert "Replace" in scene.pulls[0]["title"]
+    assert KEY[:8] not in str(scene.pulls)
 
 
 async def test_repeated_delivery_and_repair_without_an_agent_post_no_extra_pull_or_comment(tmp_path: Path) -> None:

@@ -87,6 +87,7 @@ def test_key_prefixes_and_placeholders_in_source_code_are_not_flagged_as_secrets
 
 def test_overlapping_secrets_are_masked_completely() -> None:
     assert SecretScanner(["madeup4471", "4471902356q"]).mask(f"{VALUE}, {VALUE}") == "***, ***"
+    assert SecretScanner([VALUE, VALUE[2:12]]).mask(VALUE) == "***"
 
 
 def test_only_secrets_too_long_to_guess_are_fingerprinted_and_recognized() -> None:

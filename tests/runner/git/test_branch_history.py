@@ -56,10 +56,10 @@ def history(tmp_path):
 async def test_revert_takes_out_all_commits_of_its_issue_and_keeps_the_base_and_all_other_work(history):
     base = history.commit({"base.txt": "new"})
     history.git("checkout", "--detach", "HEAD^")
-    history.commit({"a.txt": "undone"}, "Ecos-Issue: 1")
+    history.commit({"a.txt": "two"}, "Ecos-Issue: 1")
     history.git("revert", "--no-edit", "HEAD")
-    history.commit({"first.txt": "1"}, "Ecos-Issue: 1")
     history.commit({"other.txt": "2", "a.txt": "two"}, "Ecos-Issue: 2")
+    history.commit({"first.txt": "1"}, "Ecos-Issue: 1")
     history.commit({"all.txt": "3"}, f"Ecos-Issue: 1\n{WHOLE_REPAIR_LINE}")
     history.git("merge", "--no-commit", base)
     head = history.commit({"repair.txt": "1"}, "Ecos-Issue: 1")
@@ -151,3 +151,15 @@ async def test_tracked_litter_is_work_and_a_missing_submodule_or_the_agents_graf
 
     assert (await work.collect_changes()).files == ("node_modules/a.js",)
     assert not (work.path / ".git/info/grafts").exists()
+
+
+async def test_conflict_that_is_resolved_by_keeping_the_file_is_work_and_no_clean_merge(history):
+    work = await history.origin.open_prepared_workspace()
+    await publish_workspace(work, {"a.txt": "\0ours"})
+    history.origin.push("main", {"a.txt": "\0theirs"})
+    assert await work.prepare() == ("a.txt",)
+
+    run_git_command(work.path, "add", "a.txt")
+
+    changes = await work.collect_changes()
+    assert (changes.edited, changes.findings) == (True, {})

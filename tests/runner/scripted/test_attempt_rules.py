@@ -3,6 +3,7 @@
 import pytest
 
 from bot.features.runs.arguments import EarlierPush, JointBranchTarget
+from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome, ModelReview
 from bot.runner.folder import SavedAttempt
 from bot.runner.publishing.saved_reports import locate_report
@@ -202,6 +203,12 @@ async def test_earlier_push_keeps_its_warnings_and_needs_no_agent_only_if_it_has
 
     warnings = (proof.broke_off, proof.earlier_tests == WEAKENED, proof.review == review)
     assert warnings == (commit == "tip",) * 3
+
+
+async def test_commit_that_is_tested_again_keeps_its_warning_about_the_earlier_tests(attempt):
+    attempt.workspace.begin_at("tip")
+    result = await attempt.run("-", judged_commits=(JudgedCommit(1, "tip", CommitProof(WEAKENED)),))
+    assert result.delivered.proof.earlier_tests == WEAKENED
 
 
 async def test_bot_learns_before_and_after_the_push_all_that_the_tests_have_shown(attempt, repository):
