@@ -6,10 +6,13 @@ import sys
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import AsyncMock
 
 import pytest
 
 from bot.cli.main import main
+from bot.cli.plans.planning_agent import check_planning_agent
+from bot.errors import Misconfigured
 from bot.runner.agents.log import ProgramLog
 from bot.runner.folder import Folder
 
@@ -51,6 +54,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("--agent lost", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "needs the program no-such-agent"),
         ("--agent untested", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "the program no-such-tests"),
         ("logs api#1", {}, 1, "No agent has run for api#1"),
+        ("logs api#1", {}, 1, "on the runner's machine"),
     ],
 )
 def test_run_command_errors_have_the_right_exit_code_and_a_helpful_message(
@@ -60,6 +64,16 @@ def test_run_command_errors_have_the_right_exit_code_and_a_helpful_message(
 
     assert ended == code
     assert words in said
+
+
+def test_split_with_an_agent_that_this_machine_lacks_points_to_the_planner(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.cli.agents.local_jobs.connect_as_operator", lambda _: AsyncMock())
+    places = dict.fromkeys(("ECOS_DATA_DIR", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path))
+
+    with pytest.raises(Misconfigured, match=r"(?s)no profile 'builder'.*ECOS_PLANNER"):
+        check_planning_agent(places, "builder")
 
 
 def test_run_command_without_a_github_token_says_how_to_sign_in(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:

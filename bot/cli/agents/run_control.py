@@ -324,7 +324,8 @@ def _find_logged_issue(folder: Folder, item: str) -> str:
         raise UserMistake(f"{item} may be {' or '.join(matches)}: name one")
     if not matches:
         others = f"There are logs of {', '.join(logged[:10])}" if logged else "It has no logs"
-        raise UserMistake(f"No agent has run for {item} in {folder.root}. {others}.")
+        advice = "If the work was done elsewhere, run this on the runner's machine."
+        raise UserMistake(f"No agent has run for {item} in {folder.root}. {others}. {advice}")
     return matches[0]
 
 

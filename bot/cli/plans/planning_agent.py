@@ -9,6 +9,8 @@ from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
+from bot.config.variables import PLANNER_VARIABLE
+from bot.errors import Misconfigured
 from bot.system.tasks import cancel_and_wait
 
 POLL_INTERVAL_SECONDS = 0.25
@@ -23,7 +25,11 @@ def check_planning_agent(environment: Mapping[str, str], profile: str) -> None:
         async with aclosing(jobs.bot):
             await jobs.profiles.check_chosen(profile)
 
-    asyncio.run(check_profile())
+    try:
+        asyncio.run(check_profile())
+    except Misconfigured as error:
+        advice = f"--agent starts an agent on this machine. For a runner elsewhere, set {PLANNER_VARIABLE} for the bot."
+        raise Misconfigured(f"{error}\n{advice}") from None
 
 
 def run_planning_agent(

@@ -10,7 +10,9 @@ from bot.vocabulary import IssueId, Language
 _TEXTS = MessageTemplates(__file__)
 
 
-def explain_job_wait(pull: IssueId, wait: JobWait, audience: Audience, language: Language) -> Markdown:
+def explain_job_wait(
+    pull: IssueId, wait: JobWait, audience: Audience, language: Language, *, is_where_asked: bool = False
+) -> Markdown:
     """Explain ``wait``, as the rest of a sentence that begins with the name of ``pull``."""
     item = find_requested_item(pull, audience)
     return _TEXTS[language].job_wait(
@@ -20,8 +22,14 @@ def explain_job_wait(pull: IssueId, wait: JobWait, audience: Audience, language:
         has_token=is_run_with_token(wait.profile, audience.state),
         closest=wait.closest,
         waiver=format_waiver_command(pull, audience),
-        thread=audience.render_item_link(item) if audience.where and item != pull else "",
+        thread=audience.render_item_link(item) if audience.where and item != pull and not is_where_asked else "",
     )
+
+
+def announce_job_wait(pull: IssueId, wait: JobWait, audience: Audience, *, is_where_asked: bool) -> Markdown:
+    """Word the comment on ``wait``. It is never edited, so it speaks only for its time."""
+    words = explain_job_wait(pull, wait, audience, audience.language, is_where_asked=is_where_asked)
+    return _TEXTS[audience.language].job_wait_announced(pull=audience.render_item_link(pull), words=words)
 
 
 def explain_untaken_job(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:

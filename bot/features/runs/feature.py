@@ -25,7 +25,7 @@ from bot.features.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
-from bot.state.feature_tables.job_waits import JOB_WAITS
+from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
@@ -63,6 +63,7 @@ AGENT_RUNS_FEATURE = Feature(
         PENDING_PUSHES,
         PLAN_REVIEWS,
         JOB_WAITS,
+        TOLD_REQUESTS,
     ),
     message_renderers=(texts.MESSAGE_RENDERER, waits.MESSAGE_RENDERER),
     log_descriptions=(

@@ -33,6 +33,12 @@ MAX_OUTAGE_SECONDS = 30
 MAX_WAIT_FOR_COMING_JOB_SECONDS = 180
 SHUTDOWN_TIMEOUT_SECONDS = 10
 _OLD_BOT_MESSAGE = "The bot is older than this runner, and gives it no tests, pins or reviews of plans: upgrade it."
+_WORDS_BY_OBSTACLE = {
+    "not-granted": "its token was made without `--jobs`. Revoke it, and take one from `ecos agent add NAME --jobs`",
+    "repositories": "its agent may not work in all repositories that the job needs. Add them to the agent",
+    "wrapper": "that code needs a wrapper. Give the profile a `wrapper`",
+    "commands": "other commands have tested the work. Give the profile those of the pull request's description",
+}
 
 
 class JobProfiles(Protocol):
@@ -127,6 +133,9 @@ class JobLoop:
             self._tasks[job.lease] = asyncio.create_task(self._do_job(job))
             return True
         self.waiting = answer.waiting
+        for untaken in self.waiting:
+            if words := _WORDS_BY_OBSTACLE.get(untaken.own_obstacle):
+                self._tell_once(f"{untaken.subject} waits for a job that this runner may not take: {words}.")
         if not self._tasks:
             keys = {(waiting.kind, waiting.subject) for waiting in self.waiting}
             self._memories = {key: memory for key, memory in self._memories.items() if key in keys}

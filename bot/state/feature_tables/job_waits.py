@@ -43,6 +43,8 @@ class JobWait:
 
 JOB_WAITS = FeatureTable("job-waits", IssueId, JobWait)
 """The wait of each pull request's next job, until that job has ended."""
+TOLD_REQUESTS = FeatureTable("job-waits-told", IssueId, Instant)
+"""For each thread, the time of its last request to merge or drop that was told of a wait."""
 
 
 def find_untaken_job(pull: IssueId, state: State) -> JobWait | None:

@@ -1,12 +1,15 @@
 """A job that no runner takes is a person's turn: in the brief, in the merge's note, and on GitHub."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs.arguments import Enroll, List
 from bot.features.runs.drop_arguments import DropIssue, FollowDrop
 from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob
-from bot.features.runs.jobs.waits import MAX_AGE_FOR_COMMENT
+from bot.features.runs.jobs.waits import MAX_AGE_FOR_COMMENT, JobWaitSeen, decide_job_wait
+from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.job_waits import JOB_WAITS
@@ -49,6 +52,8 @@ def test_merge_without_a_runner_says_so_once_everywhere_until_a_runner_comes():
         assert "waits for the test of its merge, but no runner is connected" in words
     assert f"`/ecos merge --despite-checks-of gerivdb/{PULL}`" in comment
     assert "write in" in comment
+    assert comment.startswith("As of this comment, ")
+    assert not list_wait_comments(harness, harness.plan), "the person has asked on the terminal"
     assert listed.waits_for_runner
     assert not harness.ask(List()).can_go_on
 
@@ -72,11 +77,39 @@ def test_note_names_the_missing_grant_of_the_only_connected_runner():
     harness.ask(Enroll("other"))
 
     for _ in range(12):
-        assert harness.run(harness.request(build_grant("other"), ask_for_jobs("other"))).job is None
+        answer = harness.run(harness.request(build_grant("other"), ask_for_jobs("other")))
         harness.wait(5_000)
 
+    assert [(job.subject, job.own_obstacle) for job in answer.waiting] == [(f"gerivdb/{PULL}", "not-granted")]
     note = harness.ask(ListMerge(harness.plan)).request[0].note
     assert "the connected runner of `other` has a token that was made without `--jobs`" in note
+
+
+def test_wait_shows_once_in_the_thread_where_the_merge_was_asked_for():
+    harness = request_merge_on_moved_base()
+    harness.comment_and_settle("anna", harness.plan, "/ecos merge --cancel")
+    harness.comment_and_settle("anna", harness.plan, "/ecos merge")
+    harness.wait(MINUTE)
+
+    [comment] = list_wait_comments(harness, harness.plan)
+    assert "no runner is connected" in comment
+    assert "write in" not in comment
+    assert list_wait_comments(harness)
+
+    [(pull, wait)] = JOB_WAITS.of(harness.state).items()
+    situation = SimpleNamespace(known=harness.state, now=harness.now)
+    next_job = decide_job_wait(JobWaitSeen(pull, replace(wait, kind="pin")), situation)
+    assert [reply.item for reply in next_job.actions] == [pull]
+
+
+def test_wait_of_a_revert_shows_in_the_issue_that_was_dropped_by_a_comment():
+    harness = JointHarness()
+    harness.join(harness.job())
+    harness.settle()
+    harness.comment_and_settle("anna", harness.issue, "/ecos drop --yes")
+    harness.wait(MINUTE)
+
+    assert len(list_wait_comments(harness, harness.issue)) == 1
 
 
 @pytest.mark.parametrize("downtime", [0, MAX_AGE_FOR_COMMENT])

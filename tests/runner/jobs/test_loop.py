@@ -62,6 +62,21 @@ async def test_refusal_of_the_bot_is_told_once(refusal, words):
     assert [words in sentence for sentence in told] == [True]
 
 
+@pytest.mark.parametrize(
+    ("obstacle", "words"),
+    [("not-granted", "--jobs"), ("repositories", "repositories"), ("wrapper", "wrapper"), ("commands", "description")],
+)
+async def test_runner_says_once_why_it_may_not_take_a_job_that_nobody_takes(obstacle, words):
+    told = []
+    untaken = WaitingJob(kind="merge_test", subject="shop/api#2", profile="kilo", own_obstacle=obstacle)
+    other = WaitingJob(kind="pin", subject="shop/api#3", profile="kilo")
+    jobs = build_loop(ScriptedBot(TakeResult(waiting=(untaken, other))), told.append)
+
+    assert [await jobs.run_until_idle() for _ in range(2)] == [False, False]
+
+    assert ["shop/api#2" in sentence and words in sentence for sentence in told] == [True]
+
+
 async def test_command_waits_out_a_short_outage_but_not_a_bot_that_has_ended(monkeypatch):
     monkeypatch.setattr(loop, "OUTAGE_POLL_SECONDS", 0)
     assert not await build_loop(ScriptedBot(Outage("no leader"), TakeResult())).run_until_idle()

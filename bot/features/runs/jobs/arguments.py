@@ -86,6 +86,8 @@ class WaitingJob(Struct, frozen=True, kw_only=True):
     """Whether the caller may take it soon."""
     obstacle: str = ""
     """Why no connected runner may take it, if that is so."""
+    own_obstacle: str = ""
+    """What the caller lacks for it, if it holds up a pull request and no other runner takes it."""
 
 
 class TakeResult(Struct, frozen=True):

@@ -1,9 +1,11 @@
-"""Decides when a job counts as one that no runner takes, records that, and says so on its pull request. Pure."""
+"""Decides when a job counts as one that no runner takes, records that, and says so on GitHub. Pure."""
 
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 
-from bot.features.merging.job_wait_texts import explain_job_wait
+from bot.features.merging.job_wait_texts import announce_job_wait
 from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
@@ -13,10 +15,13 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
-from bot.state.feature_tables.job_waits import JOB_WAITS, JobWait
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS, JobWait
+from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
+from bot.state.visibility import may_name_repository
 from bot.vocabulary import DAY, Index, Instant, IssueId
 
 GRACE_CHECKS = 3
@@ -49,6 +54,8 @@ class JobWaitAnnounced(Message):
 
     pull: IssueId
     wait: JobWait
+    is_where_asked: bool = False
+    """Whether it is written in the thread of the request, and not on ``pull``."""
 
 
 def settle_wait(stored: JobWait | None, seen: Sequence[JobWait]) -> JobWait | None:
@@ -74,24 +81,43 @@ def decide_job_wait(inbound: Inbound, situation: Situation) -> Decision:
     stored = JOB_WAITS.of(situation.known).get(pull)
     if wait is None or (stored and stored.is_for_same_job(wait)) or situation.now - wait.since > MAX_AGE_FOR_COMMENT:
         return changed
+    if asked := _find_untold_request(pull, wait, situation.known):
+        changed += decide_reply(asked, JobWaitAnnounced(pull, wait, is_where_asked=True), situation)
     return changed + decide_reply(pull, JobWaitAnnounced(pull, wait), situation)
+
+
+def _find_untold_request(pull: IssueId, wait: JobWait, state: State) -> IssueId | None:
+    """Return the other thread in which a comment has asked for the job of ``wait``, until it was told of a wait."""
+    requests = [(item, drop.by, drop.at) for item, drop in DROPS.of(state).items() if drop.pull == pull]
+    for item, request in MERGE_REQUESTS.of(state).items():
+        requests += ((item, request.by, request.at) for pinned in request.waiting_pulls if pinned.pull == pull)
+    for item, person, asked_at in sorted(requests, key=itemgetter(0)):
+        is_untold = asked_at == wait.since != TOLD_REQUESTS.of(state).get(item)
+        if is_untold and person != DASHBOARD_OPERATOR and item != pull and item in state.items and pull in state.items:
+            named, thread = state.repositories[pull.repo].snapshot, state.repositories[item.repo].snapshot
+            if may_name_repository(named, thread, state.policy, state.repositories):
+                return item
+    return None
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, JobWaitSeen):
         yield make_item_key(inbound.item)
+        if inbound.wait and (asked := _find_untold_request(inbound.item, inbound.wait, state)):
+            yield make_item_key(asked)
 
 
 def _store_wait(branch: State, fact: JobWaitChanged, index: Index, now: Instant) -> None:
     if fact.wait:
         JOB_WAITS.put(branch, fact.item, fact.wait, index)
+        if asked := _find_untold_request(fact.item, fact.wait, branch):
+            TOLD_REQUESTS.put(branch, asked, fact.wait.since, index)
     else:
         JOB_WAITS.drop(branch, fact.item, index)
 
 
 def _render_announcement(message: JobWaitAnnounced, audience: Audience) -> str:
-    words = explain_job_wait(message.pull, message.wait, audience, audience.language)
-    return f"{audience.render_item_link(message.pull)} {words}"
+    return announce_job_wait(message.pull, message.wait, audience, is_where_asked=message.is_where_asked)
 
 
 def _describe_change(fact: JobWaitChanged, log: LogFormatter) -> str:

@@ -118,6 +118,22 @@ def test_token_hears_of_its_own_job_only_in_a_repository_that_it_sees(harness):
     assert harness.ask_for_job(reno) == TakeResult()
 
 
+def test_token_hears_why_it_is_refused_only_a_job_that_holds_up_its_repository_and_has_no_runner(harness):
+    posted = harness.post(WEB, awaited_since=1)
+    awaited = posted.job
+    assert [job.own_obstacle for job in harness.ask_for_job(ADA).waiting] == ["not-granted"]
+
+    for change in ({"awaited_since": None}, {"readiness": Readiness.COMING}, {"item": IssueId(404, 1)}):
+        posted.job = replace(awaited, **change)
+        assert harness.ask_for_job(ADA) == TakeResult(), change
+    posted.job = replace(awaited, item=harness.get_item_id(harness.add(WEB)))
+    assert harness.ask_for_job(GRANTED_RENO) == TakeResult()
+    posted.job = awaited
+    assert harness.ask_for_job(ADA, kinds=()) == TakeResult()
+    harness.take_job()
+    assert harness.ask_for_job(ADA) == TakeResult()
+
+
 def test_token_cannot_touch_the_lease_of_another_or_pass_for_the_operators_runner(harness):
     posted = harness.post(is_personal=True)
     job = harness.take_job()
@@ -256,7 +272,7 @@ def test_revert_goes_to_the_token_of_its_agent_or_else_to_a_granted_one_and_coun
     harness.settle()
     result = to_plain(ReportRevert(PROFILE, harness.issue, "a" * 40, "empty"))
 
-    assert harness.ask_for_job(ADA) == TakeResult()
+    assert harness.take_job(ADA) is None
     assert harness.take_job(GRANTED_ADA, has_wrapper=False) is None
     lost = harness.take_job(OWN_TOKEN)
     harness.wait(2 * MINUTE)

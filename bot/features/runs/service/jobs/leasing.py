@@ -26,6 +26,7 @@ from bot.orchestrator.jobs.rights import find_job_obstacle, find_missing_right, 
 from bot.record.draft import CrewFault
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ProfilePause, find_job_booking
+from bot.state.feature_tables.job_waits import JobObstacle
 
 Kind = TypeVar("Kind", bound=JobKind[Any])
 
@@ -59,7 +60,7 @@ class JobService:
                 with suppress(Outage):  # The runner asks again, and other jobs need not wait.
                     if leased := await self.lease_job(caller, job, taker, self.calls.salt().hex()[-16:]):
                         return types.TakeResult(leased)
-        known_jobs = (job for job in jobs if _may_know_of(caller, job, takers))
+        known_jobs = (job for job in jobs if self._may_know_of(caller, job, takers))
         return types.TakeResult(waiting=tuple(self._describe_wait(job, takers) for job in known_jobs))
 
     def list_jobs(self, caller: Caller) -> list[Job]:
@@ -99,7 +100,25 @@ class JobService:
             is_personal=job.is_personal,
             is_coming=is_for_caller and job.readiness is Readiness.COMING,
             obstacle=self.board.explain_wait(job) or "",
+            own_obstacle=self._find_own_obstacle(job, takers) or "",
         )
+
+    def _find_own_obstacle(self, job: Job, takers: Sequence[Taker]) -> JobObstacle | None:
+        """Return what ``takers`` lack for ``job``, if it holds up a pull request where they work and has no runner."""
+        is_awaited = job.awaited_since is not None and job.readiness is Readiness.READY
+        if not (is_awaited and job.item and self.board.explain_wait(job)):
+            return None
+        obstacles = {find_job_obstacle(job, taker) for taker in takers if job.item.repo in taker.works}
+        closest = next((obstacle for obstacle in (None, *reversed(JobObstacle)) if obstacle in obstacles), None)
+        return None if closest is JobObstacle.NO_RUNNER else closest
+
+    def _may_know_of(self, caller: Caller, job: Job, takers: Sequence[Taker]) -> bool:
+        if caller.grant == OPERATOR_GRANT:
+            return True
+        if job.item and job.item.repo not in caller.sees:
+            return False
+        is_for_caller = any(is_own_job(job, taker) or find_job_obstacle(job, taker) is None for taker in takers)
+        return is_for_caller or self._find_own_obstacle(job, takers) is not None
 
     async def lease_job(self, caller: Caller, job: Job, taker: Taker, token: str) -> types.LeasedJob | None:
         """Lease ``job`` to ``taker`` under ``token``, if it is its turn and the job can begin."""
@@ -206,10 +225,3 @@ def _is_agent_paused(caller: Caller, lease: Lease) -> bool:
 
 def _acts_for(caller: Caller, taker: Taker) -> bool:
     return caller.grant == OPERATOR_GRANT or (caller.grant.name == taker.agent and not taker.is_operators)
-
-
-def _may_know_of(caller: Caller, job: Job, takers: Sequence[Taker]) -> bool:
-    if caller.grant == OPERATOR_GRANT:
-        return True
-    is_for_caller = any(is_own_job(job, taker) or find_job_obstacle(job, taker) is None for taker in takers)
-    return is_for_caller and (job.item is None or job.item.repo in caller.sees)
