@@ -4,11 +4,12 @@
 the events about installations, so they are not listed here.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal
 
 from bot.github.objects import GitHubInstallation
 from bot.github.port import Call, Outcome
+from bot.github.pulls import Send
 from bot.github.reader import parse_answer
 from bot.record.observed import MissingAppPermissions
 from bot.vocabulary import InstallationId
@@ -71,6 +72,12 @@ class InstallationGrant(GitHubInstallation, kw_only=True):
 
     permissions: dict[str, str]
     events: tuple[str, ...] | None = None
+
+
+async def fetch_unwritable(send: Send, installation: InstallationId, names: Iterable[str]) -> list[str]:
+    """Fetch which of the permissions ``names`` the App may not write with. Raises Outage, such as NotOffered."""
+    grant = parse_answer(await send(build_installation_grant_call(installation)), InstallationGrant, "an installation")
+    return [name for name in names if grant.permissions.get(name) != "write"]
 
 
 def find_missing_permissions(granted: Mapping[str, str]) -> Iterator[str]:

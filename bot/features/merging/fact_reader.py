@@ -165,11 +165,15 @@ async def _has_unmet_obstacle(candidate: MergeCandidate, send: Send) -> bool:
 
 
 async def _find_refusal(candidate: MergeCandidate, remote: RemoteRepository) -> MergeStage | None:
-    """Return why the requester could not merge the candidate by hand, if there is a reason."""
+    """Return why the requester could not merge the candidate by hand, or ecos may not, if there is a reason."""
     requester = candidate.request.by
     if not await remote.may_write(requester):
         return MergeStage.NO_RIGHT
-    app = candidate.audience.state.app
+    state = candidate.audience.state
+    # While merging is off, the views show the order to people who merge by hand.
+    if state.policy.merge and await remote.is_app_forbidden_to_merge():
+        return MergeStage.FORBIDDEN
+    app = state.app
     return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=app is not None and app.as_user)
 
 

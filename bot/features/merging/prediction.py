@@ -73,13 +73,15 @@ async def fetch_prediction(
             facts = replace(facts, shown=replace(facts.shown, mergeable=False))
         # One that is not listed would get a request of its own, for the head and base that it has now.
         merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
-        if pull in listing.pulls:
+        if is_thorough or pull in listing.pulls:
             await reader.read(pull, Reading.RIGHTS)
         if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
             await reader.read(pull, Reading.CHECKS)
 
     own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
     pulls = [pull for pull in merge.pulls if is_thorough or pull in own_pulls]
+    if pulls and pulls[0] in listing.pulls:  # Readers side by side would each ask for the App's rights.
+        await reader.read(pulls[0], Reading.RIGHTS)
     await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
     for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)

@@ -79,7 +79,7 @@ class PullFacts:
     dropped: tuple[IssueId, ...] = ()
     """The dropped issues whose work it still has."""
     refusal: MergeStage | None = None
-    """Why the requester could not merge it by hand."""
+    """Why the requester could not merge it by hand, or ecos may not."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()
     """Its merged dependencies, with what they did to their default branches."""
     base_commit: str = ""

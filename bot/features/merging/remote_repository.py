@@ -16,6 +16,7 @@ from bot.features.merging.branch_rules import (
 )
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
+from bot.github.app_permissions import fetch_unwritable
 from bot.github.changes import IssueEvent, ListEndpoint
 from bot.github.files import comparison, git_objects, tree
 from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
@@ -24,6 +25,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MergeStage
+from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, IssueRef, ItemState, Permission, RepoId, RepoName
 
@@ -156,6 +158,15 @@ class RemoteRepository:
         if person.bot or not person.login:
             return False
         return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
+
+    async def is_app_forbidden_to_merge(self) -> bool:
+        """Return whether ecos's App is known to lack ``contents: write``. GitHub does not say what a token may do."""
+        if is_token_installation(self.installation):
+            return False
+        try:
+            return bool(await fetch_unwritable(self.send, self.installation, ("contents",)))
+        except reader.NotOffered:
+            return False
 
     async def may_triage(self, person: Actor) -> bool:
         """Return whether ``person`` has the rights with which a request for changes counts."""

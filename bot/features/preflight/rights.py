@@ -2,15 +2,11 @@
 
 from bot.features.preflight.report import PreflightFinding, Problem
 from bot.github import reader
-from bot.github.objects import GitHubShape
+from bot.github.app_permissions import fetch_unwritable
 from bot.github.port import Call
 from bot.github.pulls import Send
-from bot.github.registration import INSTALLATIONS_PATH, SCOPES_HEADER, USER_PATH
+from bot.github.registration import SCOPES_HEADER, USER_PATH
 from bot.vocabulary import InstallationId
-
-
-class _GrantedPermissions(GitHubShape):
-    permissions: dict[str, str]
 
 
 def find_missing_scopes(scopes: str) -> list[PreflightFinding]:
@@ -35,10 +31,5 @@ async def check_token_scopes(send: Send) -> list[PreflightFinding]:
 
 async def check_app_permissions(send: Send, installation: InstallationId, owner: str) -> list[PreflightFinding]:
     """Check that ``owner`` has granted the App what a merge needs."""
-    outcome = await send(Call(None, "GET", f"{INSTALLATIONS_PATH}/{installation}"))
-    granted = reader.parse_answer(outcome, _GrantedPermissions, "an installation").permissions
-    return [
-        PreflightFinding(Problem.APP_PERMISSION, owner, permission)
-        for permission in ("contents", "workflows")
-        if granted.get(permission) != "write"
-    ]
+    lacking = await fetch_unwritable(send, installation, ("contents", "workflows"))
+    return [PreflightFinding(Problem.APP_PERMISSION, owner, permission) for permission in lacking]
