@@ -121,7 +121,7 @@ def merge_command(
         return exit_code
     if not merge_list.pulls:
         raise UserMistake(
-            f"no open pull request of {merge_list.item} can be merged. "
+            f"nothing of {merge_list.item} can be merged now. "
             f"`ecos status '{merge_list.item}'` shows how far the work is"
         )
     if not merge_list.is_on:
@@ -213,6 +213,8 @@ def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeLi
 
 def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
     if not has_terminal():
+        if all(row.will_stop for row in merge_list.pulls):
+            raise UserMistake(f"nothing of {merge_list.item} can be merged now. The list above says why")
         raise UserMistake("nothing was merged: run this on a terminal, or add --yes")
     condition = "even if checks fail" if despite_checks else "once the checks pass"
     if waived := [row.item for row in merge_list.pulls if row.despite_checks]:

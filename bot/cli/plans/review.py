@@ -24,6 +24,7 @@ from bot.features.merging.arguments import CheckSummary, JudgeChecks
 from bot.features.merging.operations import CHECKS_OPERATION
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.runs.verdicts.rule import Verdict
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
@@ -174,9 +175,10 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
 def _describe_merge(merge: MergeProgress, name: str) -> str:
     if merge.stage == MergeStage.MERGED:
         return "It is merged. ecos has not read the result yet."
+    by = "the operator" if merge.by == DASHBOARD_OPERATOR.login else f"@{merge.by}"
     if merge.stage == MergeStage.WAITING:
-        return f"@{merge.by} asked to merge it: {name} {merge.words}"
-    return f"The merge that @{merge.by} asked for has stopped: {name} {merge.words}"
+        return f"{by[0].upper()}{by[1:]} asked to merge it: {name} {merge.words}"
+    return f"The merge that {by} asked for has stopped: {name} {merge.words}"
 
 
 def _describe_checks(checks: CheckSummary) -> str:

@@ -9,13 +9,15 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.errors import Outage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
+from bot.features.merging.check_waivers import find_requested_item
 from bot.features.merging.commands import make_read_round, make_thread_audience
 from bot.features.merging.listing import fetch_merge_listing, may_merge
 from bot.features.merging.prediction import fetch_prediction, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
 from bot.features.merging.testers import preview_merge_test
-from bot.frozen import dataclass
+from bot.features.merging.texts import describe_stage
+from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
@@ -33,6 +35,8 @@ from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.state.cycles import ItemPath
+from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, find_merge_request
+from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission
@@ -121,6 +125,13 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     name = audience.render_item_link(message.item)
     if not (order.free or order.stopped):
         return str(say.plan_empty(name=name))
+    requested = _list_requested_pulls(order.free, audience)
+    waits = {
+        pinned.pull: describe_stage(pinned, audience, audience.language)
+        for pinned in requested
+        if pinned.note is None or pinned.note.cause is not MergeCause.TURN  # The order shows that one.
+    }
+    explained = replace(explained, remarks=explained.remarks | waits)
     free_lines = [
         f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
         for position, step in enumerate(order.free, 1)
@@ -136,9 +147,29 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(_render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",
-        say.plan_foot() if audience.where is None else "",
+        _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
     )
     return "\n\n".join(str(part) for part in parts if part)
+
+
+def _list_requested_pulls(steps: Sequence[MergeStep], audience: Audience) -> list[PinnedPull]:
+    """List the pull requests of ``steps`` that a request is waiting to merge."""
+    merges = (find_merge_request(step.item, audience.state) for step in steps)
+    return [pinned for _, pinned in filter(None, merges) if pinned.stage is MergeStage.WAITING]
+
+
+def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
+    """Name the requests to merge that stand, or else tell a reader on the terminal how to make one."""
+    say = TEXTS[audience.language]
+    sentences = (
+        say.plan_requested(
+            link=audience.render_item_link(item),
+            name=str(get_issue_ref(audience.state, item)),
+            is_comment=audience.where is not None,
+        )
+        for item in dict.fromkeys(find_requested_item(pinned.pull, audience) for pinned in requested)
+    )
+    return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
 
 
 def _announce_tests(steps: Sequence[MergeStep], audience: Audience) -> str:

@@ -11,7 +11,7 @@ from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
-from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
+from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
@@ -316,7 +316,13 @@ def _accept_request(
         for pinned in shown
     )
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
-    return CommandAnswer(accepted, (MergeRequested(item, request),))
+    earlier = MERGE_REQUESTS.of(situation.known).get(item)
+    # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.
+    if not all(pinned.has_stopped for pinned in shown) or (earlier and earlier.waiting_pulls):
+        return CommandAnswer(accepted, (MergeRequested(item, request),))
+    # Nothing can merge, so the reply is also the final report.
+    endings = (MergeEnded(item, pinned.pull, pinned.stage, pinned.note) for pinned in shown)
+    return CommandAnswer(accepted, (MergeRequested(item, request), *endings, MergeReported(item)))
 
 
 def _handle_cancellation(item: IssueId, situation: Situation) -> CommandAnswer:

@@ -6,10 +6,11 @@ from typing import ClassVar
 
 from bot.features.merging import facts
 from bot.features.merging.caveats import MergeCaveat
-from bot.features.merging.check_waivers import format_waiver_command
+from bot.features.merging.check_waivers import find_requested_item, format_waiver_command
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.prediction_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.selection import list_pulls_in_cycle
 from bot.features.merging.tested_texts import (
@@ -29,7 +30,14 @@ from bot.record.message import Message
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    PinnedPull,
+    drop_outdated_stop,
+)
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
@@ -38,6 +46,12 @@ from bot.vocabulary import IssueId, Language, PinStage
 
 TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
+_STOPS_FOR_OTHERS = (
+    MergeCause.DEPENDENCY_STOPPED,
+    MergeCause.DEPENDENT_STOPPED,
+    MergeCause.DEPENDENT_DROPPED,
+    MergeCause.DEPENDENT_BROKEN,
+)
 
 
 class MergeRefusalReason(StrEnum):
@@ -112,6 +126,7 @@ class _NoteValues:
     running_checks: tuple[str, ...]
     waiver: str
     """The command that merges the pull request despite its checks."""
+    how_to_merge_alone: Markdown
     is_by_agent: bool
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
@@ -142,7 +157,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     result = find_commit_result(pinned.pull, pinned.head, audience.state)
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
-    return TEXTS[language].stage(stage=pinned.stage.value, command=command)
+    is_by_agent = is_agent_pull(pinned.pull, audience.state)
+    return TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
 
 
 def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
@@ -197,6 +213,7 @@ def explain_note(
         commit=note.commit[:7],
         running_checks=note.running_checks,
         waiver=format_waiver_command(pull, audience, item),
+        how_to_merge_alone=_say_how_to_ask(pull, audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
@@ -208,8 +225,31 @@ def explain_note(
         landing = LANDINGS.of(audience.state).get(note.items[0])
         if landing is None or landing.findings.health is not BranchHealth.RED:
             return say.branch_mended(note=values)
+    if item is None and note.cause in _STOPS_FOR_OTHERS and (asked := _find_mended_request(note, pull, audience)):
+        return say.others_mended(note=values, how=_say_how_to_ask(asked, audience, language))
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
+
+
+def _find_mended_request(note: MergeNote, pull: IssueId, audience: Audience) -> IssueId | None:
+    """Return the item of the request that stopped at ``pull``, if since a push a new one would not stop there."""
+    state = audience.state
+    item = find_requested_item(pull, audience)
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None:
+        return None
+    # Without a push, the cause may be one that only GitHub knows.
+    left_out = {*note.items} - {pinned.pull for pinned in request.pulls}
+    has_push = any(state.head_reported_at.get(other, 0) > request.at for other in left_out) or any(
+        drop_outdated_stop(pinned, request, state).stage is MergeStage.NEW_COMMIT for pinned in request.pulls
+    )
+    return item if has_push and not predict_from_state(item, audience).will_stop(pull) else None
+
+
+def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say how this reader asks for the merge of ``item``: in its thread, or on the terminal."""
+    thread = audience.render_item_link(item) if audience.where else ""
+    return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread)
 
 
 def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
@@ -326,7 +366,8 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     accepted = _render_titled_list(say.accepted(), rows, audience)
     accepted += _render_titled_list(say.will_stop(), stops, audience)
     left_out = _render_left_out_pulls(message.left_out, audience)
-    return f"{accepted}{left_out}{_render_caveats(message.caveats, audience)}{say.how_to_cancel()}"
+    ending = say.how_to_go_on() if all(pinned.has_stopped for pinned in message.pulls) else say.how_to_cancel()
+    return f"{accepted}{left_out}{_render_caveats(message.caveats, audience)}{ending}"
 
 
 def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:

@@ -160,10 +160,13 @@ def describe_merge(
     is_running = (
         bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or has_unread_landing(item, state)
     )
-    left_out = [
-        _make_row(PinnedPull(row.pull, "", ""), audience, note=explain_omission(row, audience, language, command))
-        for row in listing.left_out
-    ]
+    conflicts = {held.pull: held for held in prediction.held if held.stage is MergeStage.CONFLICT} if prediction else {}
+    left_out = []
+    for row in listing.left_out:
+        note = explain_omission(row, audience, language, command)
+        if conflict := conflicts.get(row.pull):
+            note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
+        left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, note=note))
     warnings = [
         _make_row(PinnedPull(caveat.item, "", ""), audience, note=explain_caveat(caveat, audience, language))
         for caveat in listing.caveats
