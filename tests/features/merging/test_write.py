@@ -107,4 +107,4 @@ def test_write_reads_a_dependent_once(head, sent):
         pin(judged_base=TIP, dependents=(APP,)), pin(APP), answers={"app/pulls/9": show_pull(APP, head=head)}
     )
     assert write(desk)[0] == sent
-    assert sum("/app/" in call.path for call in desk.calls) == 1
+    assert sum("/acme/app/" in call.path for call in desk.calls) == 1
