@@ -7,6 +7,9 @@ from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
 
 def request_merge(harness, item, *, settles=True):
     harness.policy = replace(harness.policy, merge=True)
+    store = harness.world.store
+    app = replace(store.app, permissions={**store.app.permissions, "contents": "write"})
+    harness.world.store = replace(store, app=app)
     harness.crash_and_restart()
     harness.settle()
     rows = harness.ask(ListMerge(item)).pulls

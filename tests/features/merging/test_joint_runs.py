@@ -12,7 +12,7 @@ from bot.state.feature_tables.repairs import list_flaw_names
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.ci.harness import list_reruns, read_brief
-from tests.features.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.merging_harness import wait_for_merge_call
 from tests.features.runs.joint_harness import API, WEB, JointHarness
@@ -143,7 +143,7 @@ def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():
 
 @pytest.mark.guard
 def test_merge_request_stops_a_running_repair_outside_a_joint_run():
-    harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY), f"WAZAA#{NUMBER}"
+    harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY, store=build_store()), f"WAZAA#{NUMBER}"
     harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", NUMBER))
     harness.comment_and_settle("anna", pull, "/ecos repair")

@@ -220,3 +220,14 @@ def test_command_in_a_thread_that_ecos_has_seen_change_holds_a_merge_only_for_a_
 @pytest.mark.parametrize(("asked_at", "hold"), [(NOW, None), (NOW + 500, UNREAD), (NOW + 1_000, None)])
 def test_command_in_the_second_of_a_request_holds_it_unless_it_made_that_request(asked_at, hold):
     assert judge_words(CannedDesk(answers={COMMENTS: comment()}, at=asked_at)) == hold
+
+
+@pytest.mark.parametrize(
+    ("permissions", "is_forbidden"),
+    [({"contents": "write"}, False), ({"contents": "read"}, True), ({}, True), (None, False)],
+    ids=["granted", "read only", "not granted", "not shown"],
+)
+def test_app_is_forbidden_to_merge_only_if_github_shows_that_it_lacks_the_right(permissions, is_forbidden):
+    grant = 404 if permissions is None else {"id": 1, "account": show_user("anna"), "permissions": permissions}
+    remote = CannedDesk(answers={"/app/installations/1": grant}).remote
+    assert asyncio.run(remote.is_app_forbidden_to_merge()) is is_forbidden
