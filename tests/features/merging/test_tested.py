@@ -230,7 +230,7 @@ def test_only_the_promised_profile_can_report_and_only_on_the_current_order():
 def test_list_and_comment_say_who_tests_or_why_nobody_does():
     elsewhere = Agent("elsewhere", repositories=(parse_issue_name(SECOND).repo,))
     desk = RunnerDesk(policy=replace(MERGE_ENABLED_POLICY, agents=(elsewhere,)))
-    assert f"profile `{PROFILE}`" in desk.read_announcement()
+    assert f"runner of `{PROFILE}`" in desk.read_announcement()
     desk.offer((RepositoryPattern("*/devtools", has_tests=False), *EVERYWHERE))
     assert "no test command" in desk.read_announcement()
     desk.offer(())

@@ -6,14 +6,22 @@ import pytest
 
 from bot.features.merging.texts import TEXTS
 from bot.features.runs.jobs.moving_merges import MAX_SHORT_CI, list_moving_pulls
-from bot.features.runs.jobs.waits import GRACE_CHECKS, RETURN_CHECKS, settle_wait
+from bot.features.runs.jobs.waits import GRACE_CHECKS, RETURN_CHECKS, _find_untold_request, settle_wait
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.jobs.board import MAX_UNLEASED_CHECKS, JobBoard
 from bot.orchestrator.jobs.job import Job
 from bot.record.policy import Agent
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
-from bot.state.feature_tables.job_waits import JOB_WAITS, JobObstacle, JobWait, is_waiting_only_for_runner
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.job_waits import (
+    JOB_WAITS,
+    TOLD_REQUESTS,
+    JobObstacle,
+    JobWait,
+    is_waiting_only_for_runner,
+)
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import PULL_TESTS, is_run_with_token
@@ -171,3 +179,15 @@ def test_advice_names_the_agent_of_the_connected_runner_and_where_the_commands_a
         assert "`second`" in word_wait(language, "pin", obstacle, closest="second")
     assert "`ecos agent add second --jobs`" in word_wait(language, "pin", JobObstacle.NOT_GRANTED, closest="second")
     assert "description" in word_wait(language, "pin", JobObstacle.COMMANDS)
+
+
+@pytest.mark.parametrize(("may_name", "thread"), [(True, OTHER), (False, None)])
+def test_thread_of_a_request_hears_only_of_a_pull_request_that_it_may_name(monkeypatch, may_name, thread):
+    monkeypatch.setattr("bot.features.runs.jobs.waits.may_name_repository", lambda *_: may_name)
+    request = MergeRequest(Actor(7, "anna"), ASKED_AT, (PinnedPull(LIBRARY, "head", "main"),))
+    tables = {MERGE_REQUESTS.name: {OTHER: request}, DROPS.name: {}, TOLD_REQUESTS.name: {}}
+    repositories = {item.repo: SimpleNamespace(snapshot=None) for item in (LIBRARY, OTHER)}
+    state = SimpleNamespace(tables=tables, items={LIBRARY, OTHER}, repositories=repositories, policy=None)
+
+    assert _find_untold_request(LIBRARY, ABSENT, state) == thread
+    assert _find_untold_request(LIBRARY, LATER, state) is None
