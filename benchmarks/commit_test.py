@@ -17,7 +17,8 @@ from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github.pulls import PullRequestClient, RemoteRepository
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester

@@ -19,7 +19,7 @@ from benchmarks.push_check import REPO, run_git
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, has_passed

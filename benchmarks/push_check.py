@@ -20,7 +20,8 @@ from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github.pulls import PullRequestClient, RemoteRepository
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.remote import RemoteRepository
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, RepoId, RepoName
 

@@ -27,7 +27,7 @@ from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import read_entries
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.runner.testing.commit_tests import CommitTester

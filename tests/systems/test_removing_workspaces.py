@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from bot.errors import Outage
 from bot.runner.git.record import WorkspaceRecord, write_record
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.system.disk import measure_disk_space
 from bot.vocabulary import IssueRef, RepoName
 

@@ -7,7 +7,7 @@ from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanage
 from functools import partial
 from typing import TYPE_CHECKING
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults

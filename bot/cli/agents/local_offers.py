@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.errors import Misconfigured
 from bot.record.merge_tests import MergeTestOffer
 from bot.runner.profiles.recorded import load_recorded_profile

@@ -15,10 +15,11 @@ from typing import Any, NotRequired, TypedDict, cast
 
 import click
 
-from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option, locate_runner_folder
+from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import show_slot_table
 from bot.cli.agents.run_tests import tests_command
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.client.checkout import complete_item

@@ -7,14 +7,13 @@ from collections.abc import Iterator, Mapping
 from math import isnan
 from pathlib import Path
 from typing import Any, get_args
-from urllib.parse import urlsplit
 
 import click
 
 from bot.cli.agents.run_check import check_command
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.cli.client.loopback import send_operator_request
-from bot.cli.client.running_demo import DEMO_RUNNER_FOLDER, is_demo
 from bot.cli.operations import build_operation_arguments, show_and_get_exit_code
 from bot.cli.output.formatting import (
     format_count,
@@ -27,15 +26,13 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import GITHUB_API, read_variables_with_defaults
-from bot.errors import Misconfigured, UserMistake
+from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST, SET
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
-from bot.system.places import get_state_folder
 from bot.vocabulary import Language
 
 NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
@@ -59,24 +56,6 @@ folder_option = click.option(
     type=click.Path(file_okay=False, path_type=Path),
     help="The folder for clones, workspaces and logs, in place of your state folder.",
 )
-
-
-def locate_runner_folder(environment: Mapping[str, str], chosen_path: Path | None) -> Folder:
-    """Return the runner's folder for clones, workspaces and logs: ``chosen_path``, or one in the user's state folder.
-
-    Each GitHub server has its own default folder, since the ids of repositories repeat across servers.
-    The runner of a demo has its folder in that of the demo.
-    """
-    if chosen_path is not None:
-        return Folder(chosen_path.absolute())
-    if is_demo(environment):
-        return Folder(Path(environment["ECOS_DATA_DIR"], DEMO_RUNNER_FOLDER))
-    api = read_variables_with_defaults(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
-    host_suffix = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
-    try:
-        return Folder(get_state_folder(environment) / "ecos" / f"run{host_suffix}")
-    except OSError as error:
-        raise Misconfigured(f"{error}: name a folder for workspaces with --folder") from None
 
 
 @click.command("status", short_help="List profiles with their limits, and runs.")

@@ -6,7 +6,7 @@ from contextlib import AbstractAsyncContextManager
 
 import click
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import align_columns, print_safe_text
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings

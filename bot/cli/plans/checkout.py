@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator

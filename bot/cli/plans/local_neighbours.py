@@ -4,7 +4,7 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import print_safe_text
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
 from bot.features.split.by_agent.neighbours import select_neighbours

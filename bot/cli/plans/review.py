@@ -52,10 +52,11 @@ def fetch_current_review(
     except (Outage, Misconfigured, UserMistake):
         return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
     summaries = dict(zip(pulls, judged.summaries, strict=True))
-    review = describe(judged.prediction)
+    prediction = from_plain(MergePrediction, judged.prediction) if judged.prediction else None
+    review = describe(prediction)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
-    return review, judged.prediction
+    return review, prediction
 
 
 def show_review(document: object) -> None:

@@ -4,16 +4,18 @@ import asyncio
 import json
 from collections.abc import Sequence
 from hashlib import sha256
+from typing import TYPE_CHECKING
 
-from bot.cli.agents.run_control import locate_runner_folder
-from bot.cli.agents.run_tests import fetch_test_proposals, load_likely_profiles
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.terminal import Terminal
 from bot.features.preflight.report import CommandChange, CommandOffer
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
-from bot.runner.profiles.proposed_tests import ProposedTests
 from bot.runner.profiles.saved_commands import save_change
 from bot.vocabulary import RepoName
+
+if TYPE_CHECKING:
+    from bot.runner.profiles.proposed_tests import ProposedTests
 
 
 class LocalCommandEditor:
@@ -45,7 +47,10 @@ def _accept_offer(terminal: Terminal, repositories: Sequence[str], version: str)
     return True
 
 
-def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> ProposedTests:
+def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "ProposedTests":
+    """Call this in a thread: the runner's client of GitHub takes long to import."""
+    from bot.cli.agents.run_tests import fetch_test_proposals, load_likely_profiles  # noqa: PLC0415
+
     names = [RepoName(*name.split("/")) for name in repositories]
     settings = terminal.load_settings()
     profiles = load_likely_profiles(settings)
@@ -54,7 +59,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> Propose
     return fetch_test_proposals(terminal, settings, wanting)
 
 
-def _build_offer(terminal: Terminal, proposals: ProposedTests) -> CommandOffer:
+def _build_offer(terminal: Terminal, proposals: "ProposedTests") -> CommandOffer:
     commands = {
         name: "\n".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())

@@ -3,6 +3,7 @@
 import dataclasses
 from enum import StrEnum
 
+from bot.api.arguments import JsonObject
 from bot.frozen import dataclass
 from bot.record.merge_tests import MergeTestOffer
 
@@ -255,3 +256,13 @@ class PlanPulls:
 
     item: str
     pulls: tuple[PlanPull, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedChecks:
+    """The answer to ``JudgeChecks``."""
+
+    summaries: tuple[CheckSummary | None, ...]
+    """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
+    prediction: JsonObject | None = None
+    """A ``MergePrediction`` as JSON. Its type needs the state, which each command would then have to import."""

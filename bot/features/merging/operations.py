@@ -6,13 +6,13 @@ from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.merging.arguments import (
     ClosePlan,
     JudgeChecks,
+    JudgedChecks,
     ListMerge,
     ListPlanPulls,
     MergeList,
     PlanPulls,
     RequestMerge,
 )
-from bot.features.merging.prediction_data import JudgedChecks
 
 
 def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:

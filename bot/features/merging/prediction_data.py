@@ -2,7 +2,6 @@
 
 from enum import StrEnum
 
-from bot.features.merging.arguments import CheckSummary
 from bot.frozen import dataclass
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.vocabulary import IssueId
@@ -58,12 +57,3 @@ class MergePrediction:
 
     def will_stop(self, pull: IssueId) -> bool:
         return any(held.pull == pull and held.stage is not MergeStage.WAITING for held in self.held)
-
-
-@dataclass(frozen=True, slots=True)
-class JudgedChecks:
-    """The answer to ``JudgeChecks``."""
-
-    summaries: tuple[CheckSummary | None, ...]
-    """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
-    prediction: MergePrediction | None = None

@@ -9,7 +9,8 @@ from bot.errors import Outage
 from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
 from bot.runner.git.program import sanitize_message
 from bot.runner.git.push_errors import PullClosed
-from bot.runner.github.pulls import PullRequestClient, RemoteRepository
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.remote import RemoteRepository
 from bot.vocabulary import IssueRef
 
 MAX_SLUG_LENGTH = 40

@@ -15,7 +15,7 @@ from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
 from bot.runner.git.record import WorkspaceRecord
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.github.sender import READ_PAUSES_SECONDS
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.private_files import make_private_folder

@@ -12,7 +12,7 @@ from bot.runner.git.program import Git
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import Copy, WorkFolder
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.toolchains.encoding import encode_manifest
 
 _MAX_UNREMOVABLE_FOLDERS = 20

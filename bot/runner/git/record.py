@@ -6,7 +6,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.system.files import replace_file
 from bot.vocabulary import IssueRef
 

@@ -36,7 +36,8 @@ from bot.runner.git.served import ServedCopy
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import Copy, WorkFolder, name_test_checkout
-from bot.runner.github.pulls import PullRequestClient, RemoteRepository
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.remote import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
 from bot.toolchains.toolchain import LINKS_FOLDER

@@ -11,7 +11,8 @@ from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
-from bot.runner.github.pulls import PullRequestClient, RemoteRepository
+from bot.runner.github.pulls import PullRequestClient
+from bot.runner.github.remote import RemoteRepository
 from bot.vocabulary import IssueRef
 
 _WORKSPACE_FOLDER_PATTERN = re.compile(r"w?([0-9]+)(?:\.old)?")

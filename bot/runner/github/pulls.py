@@ -14,6 +14,7 @@ from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
 from bot.github.reader import build_repository_path, parse_answer, parse_if_present, read_item, require_answer
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.github.unclear_writes import send_write
 from bot.system.network.proxies import LOOPBACK_HOSTS
 from bot.vocabulary import IssueRef, RepoName
@@ -21,13 +22,6 @@ from bot.vocabulary import IssueRef, RepoName
 
 class UnreadableRepository(Outage):
     """Raised for a repository that does not exist, or that the token cannot read."""
-
-
-class RemoteRepository(ObjectWithId):
-    """A repository on GitHub, with its clone address and default branch."""
-
-    clone_url: str
-    default_branch: str
 
 
 class _ListedRepository(GitHubShape):

@@ -7,7 +7,7 @@ from typing import Self
 
 from bot.runner.git.clone import BareClone
 from bot.runner.git.project_files import read_project_files
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 from bot.toolchains.tags import read_tag_version, sort_releases
 from bot.toolchains.toolchain import Library, Pin

@@ -8,7 +8,8 @@ from bot.features.runs.operations import PRIVATE_DEPENDENCIES
 from bot.features.runs.pin_arguments import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy, locate_served_copy
-from bot.runner.github.pulls import RemoteRepository, UnreadableRepository
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import GitHost
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts

@@ -10,7 +10,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.trial_merge import try_merge
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
-from bot.runner.github.pulls import RemoteRepository, UnreadableRepository
+from bot.runner.github.pulls import UnreadableRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.vocabulary import RepoName
 

@@ -10,7 +10,7 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.workspace import Workspace
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import find_unreadable_dependency
 from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_trial_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable

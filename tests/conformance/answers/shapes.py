@@ -24,7 +24,7 @@ REPOSITORY = find_shapes(
     "cli.scan.repositories:_ScanCandidateRepository",
     "features.merging.branch_rules:MergeSettings",
     "github.changes:PushedRepository",
-    "runner.github.pulls:RemoteRepository",
+    "runner.github.remote:RemoteRepository",
     "runner.github.pulls:_ListedRepository",
 )
 ISSUE = find_shapes(

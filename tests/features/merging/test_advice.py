@@ -12,11 +12,13 @@ from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.checks.plan import PlanShown
 from bot.features.checks.review import describe_review
 from bot.features.merging.arguments import JudgeChecks, ListMerge
+from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.texts import describe_stage
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.say.replies import render_reply
+from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from bot.vocabulary import Language
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness, build_store
@@ -34,7 +36,7 @@ def build_audience(desk):
 
 def read_plan(desk, item):
     """Return the opening of ``ecos plan``."""
-    shown = PlanShown(desk.get_item_id(item), desk.ask(JudgeChecks((), item)).prediction)
+    shown = PlanShown(desk.get_item_id(item), from_plain(MergePrediction, desk.ask(JudgeChecks((), item)).prediction))
     return render_reply((shown,), build_audience(desk))
 
 

@@ -9,9 +9,11 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.features.checks.review import describe_review
 from bot.features.merging.arguments import JudgeChecks, ListMerge, RequestMerge
+from bot.features.merging.prediction_data import MergePrediction
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
+from bot.record.plain import from_plain
 from bot.vocabulary import Language, RepoName
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
@@ -90,7 +92,7 @@ class RandomPlan:
 
 def read_terminal(desk):
     """Return what ``ecos plan`` says can merge, and for which of those it names a wait."""
-    prediction = desk.ask(JudgeChecks((), desk.plan)).prediction
+    prediction = from_plain(MergePrediction, desk.ask(JudgeChecks((), desk.plan)).prediction)
     audience = LedgerView(desk.history, desk.state).build_audience()
     review = describe_review(desk.get_item_id(desk.plan), audience, Language.ENGLISH, NO_LIVE_FACTS, prediction)
     free = [f"{row.item.repository}#{row.item.number}" for row in review.pull_requests if not row.stopped]

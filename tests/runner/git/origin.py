@@ -9,7 +9,8 @@ import msgspec
 
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
-from bot.runner.github.pulls import PullRequest, RemoteRepository
+from bot.runner.github.pulls import PullRequest
+from bot.runner.github.remote import RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"

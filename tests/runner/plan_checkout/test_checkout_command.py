@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.errors import Misconfigured
 from bot.features.merging.arguments import PlanPull
 from bot.lab.runs.lab import PROFILE, TOKEN, USER, run_lab, shop

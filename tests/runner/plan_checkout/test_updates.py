@@ -9,7 +9,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder, choose_default_folder, open_plan_folder
 from bot.runner.plan_checkout.git_settings import restore_git_settings

@@ -12,7 +12,7 @@ from bot.runner.attempt import work_tests
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.parts import RunnerParts

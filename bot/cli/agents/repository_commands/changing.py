@@ -10,7 +10,7 @@ import click
 
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.agents.repository_commands.printing import format_base_test
-from bot.cli.agents.run_control import locate_runner_folder
+from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text

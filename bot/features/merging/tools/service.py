@@ -16,6 +16,7 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     CheckSummary,
     JudgeChecks,
+    JudgedChecks,
     ListMerge,
     MergeList,
     MergeListRow,
@@ -31,7 +32,7 @@ from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_
 from bot.features.merging.named_releases import apply_named_releases
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction import fetch_prediction
-from bot.features.merging.prediction_data import JudgedChecks, MergePrediction
+from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.progress.steps import list_merge_steps
 from bot.features.merging.progress.summary import summarize_merge
 from bot.features.merging.reading_ahead import read_ahead_for_listing
@@ -54,6 +55,7 @@ from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
@@ -121,7 +123,7 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
         with suppress(Outage):
             listing = await fetch_merge_listing(item, audience, reads)
             prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
-    return JudgedChecks(tuple(map(summaries.get, pulls)), prediction)
+    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction))
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:

@@ -7,7 +7,7 @@ from bot.errors import EcosError
 from bot.features.preflight.jobs import BaseState, BaseTestResult
 from bot.features.preflight.report import BaseTest
 from bot.features.runs.jobs.arguments import MACHINE_PROFILE
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import digest_conditions, fetch_default_branch, has_base_commands, run_base_test

@@ -11,7 +11,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import GitFailed
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.record import WorkspaceRecord
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.pins.moving import MergedLibrary, PinCommandFailed, PinMover
 from bot.runner.jobs.pins.reporting import PinReporter
 from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files

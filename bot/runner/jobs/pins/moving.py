@@ -11,7 +11,7 @@ from bot.runner.git.check import PublishRules, check_changes, describe_findings,
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
-from bot.runner.github.pulls import RemoteRepository
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import fill_placeholders, find_pin_for_profile
