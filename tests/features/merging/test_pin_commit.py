@@ -217,7 +217,6 @@ async def test_a_refusal_by_github_refuses_the_commit_and_a_failure_is_an_outage
             await check_with(failure)
 
 
-@pytest.mark.long
 async def test_a_pushed_move_is_accepted_but_not_as_a_merge_commit(tmp_path: Path) -> None:
     async with run_lab(tmp_path, shop("api")) as lab:
         checkout = await cloned(lab, tmp_path)

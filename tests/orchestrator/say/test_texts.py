@@ -55,12 +55,12 @@ CHOSEN: dict[str, tuple[object, ...]] = {
 }
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
 MERGE_NOTE = {
-    **dict.fromkeys(("pull", "links", "commit", "waiver", "failures"), HOSTILE),
+    **dict.fromkeys(("pull", "links", "commit", "waiver", "failures", "how_to_merge_alone"), HOSTILE),
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
     "is_foreseen": True,
 }
-MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced")
+MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced", "others_mended")
 
 
 STRINGS = {
