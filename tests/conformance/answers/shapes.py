@@ -84,7 +84,6 @@ COMBINED_STATUS = find_shapes("github.ci:CombinedStatus", "github.writes.commit_
 UNRECORDED = find_shapes(
     # The routes of an App
     "cli.new_app.exchange:_ConversionResponse",
-    "features.preflight.rights:_GrantedPermissions",
     "github.app_permissions:InstallationGrant",
     "github.objects:GitHubInstallation",
     "github.reader:App",
