@@ -55,6 +55,7 @@ PULL = find_shapes(
     "github.listing:OpenPull",
     "orchestrator.sync.branch_work:_Pull",
     "runner.github.pulls:_DescriptionResponse",
+    "runner.github.pulls:_ListedPullResponse",
     "runner.github.pulls:_SinglePullResponse",
 )
 EVENT = find_shapes("github.changes:IssueEvent", "github.writes.assignee:_AssignmentEvent")
