@@ -57,7 +57,9 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
     await plan.skip_minutes(2)
     assert not plan.is_merged(APP_PULL)
-    assert "by itself" in (await plan.find_request_row()).note
+    note = (await plan.find_request_row()).note
+    assert "the move of its pins, but no runner is connected" in note
+    assert "`ecos merge` on the runner's machine" in note
     assert (await plan.find_request_row()).steps[1].words == "under way"
 
     assert await plan.run_once() == []
