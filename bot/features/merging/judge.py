@@ -152,7 +152,7 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
         yield Hold(MergeStage.EXPIRED, pinned.note)
     if facts.is_overruled:
         yield Hold(MergeStage.CHANGES_REQUESTED)
-    yield _judge_stopped_others(facts, merge.stopped)
+    yield _judge_stopped_others(facts, merge.stopped_stages)
     yield _require(facts, Reading.OBSTACLES)
     if facts.has_unmet_obstacle:
         yield Hold(MergeStage.DEPENDENCY)

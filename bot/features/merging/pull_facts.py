@@ -117,5 +117,6 @@ class MergeFacts:
         return {pinned.pull: pinned.stage for pinned in self.request.pulls}
 
     @cached_property
-    def stopped(self) -> dict[IssueId, MergeStage]:
+    def stopped_stages(self) -> dict[IssueId, MergeStage]:
+        """The stage of each pull request of the request that has stopped."""
         return {pinned.pull: pinned.stage for pinned in self.request.pulls if pinned.has_stopped}
