@@ -68,7 +68,14 @@ def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:
     return any(row.list_registries(after) - row.list_registries(before) for row in TOOLCHAINS)
 
 
-def find_pin(files: ProjectFiles, library: Library) -> Pin | None:
-    """Return how the project with ``files`` pins ``library``, or ``None`` if it does not."""
-    used = (toolchain for toolchain in TOOLCHAINS if toolchain.is_used(files))
-    return next(filter(None, (toolchain.find_pin(files, library) for toolchain in used)), None)
+def find_pins(files: ProjectFiles, library: Library) -> list[Pin]:
+    """List the pins of ``library`` in the project with ``files``. Of one language, the first row with any counts."""
+    pins_by_language: dict[object, list[Pin]] = {}
+    for toolchain in TOOLCHAINS:
+        if toolchain.is_used(files) and not pins_by_language.get(toolchain.suite):
+            pins_by_language[toolchain.suite] = toolchain.find_pins(files, library)
+    return [pin for pins in pins_by_language.values() for pin in pins]
+
+
+def find_pin(files: ProjectFiles, library: Library) -> Pin | None:  # TRANSITION
+    return next(iter(find_pins(files, library)), None)

@@ -4,6 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
+from urllib.parse import quote
 
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
@@ -12,6 +13,8 @@ from bot.vocabulary import PinKind
 
 LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""
+MOVE_FOLDER = f"{LINKS_FOLDER}/move"
+"""The folder for the files of a move. The tests of a trial get what the move has left there, at the same path."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +49,13 @@ class Pin:
     """The name of the package, or the path of the submodule. It is safe to use as an argument of a command."""
     kind: PinKind
     current: str = ""
-    """The version without a leading ``v``, or the commit. It is empty if the files name only a range or a branch."""
+    """The locked commit, or the locked or else lowest allowed version without a leading ``v``. It may be unknown."""
+    ref: str = ""
+    """The branch, tag or commit that a git requirement asks for, or ``HEAD`` for the default branch."""
+    folder: str = ""
+    """The package's folder in the library's repository, unless that is the root."""
+    is_indirect: bool = False
+    """Whether only another stand-in requires the package, so that the project's own files have nothing to move."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,15 +97,73 @@ class Link:
 
 
 @dataclass(frozen=True, slots=True)
+class MoveTarget:
+    """Where one pin is to go."""
+
+    pin: Pin
+    library: Library
+    """The library as it is at the target."""
+    target: str
+    """A version or a whole commit id. It is empty for a local build, which takes the place of a future release."""
+    follows_branch: bool = False
+    """Whether the requirement stays as it is. While the commands run, git finds ``target`` at the tip of its branch."""
+    is_published: bool = True
+    """False for a commit of a trial that GitHub lacks, and that only the program git can fetch."""
+    sibling_name: str = ""
+    """For a local build, the name of the folder beside the working tree that has the library's files."""
+
+
+@dataclass(frozen=True, slots=True)
+class MoveRequest:
+    """A fresh checkout, in which no set-up has run, and all its pins of one toolchain that are to move."""
+
+    tree: PurePath
+    files: ProjectFiles
+    setup: Sequence[Command]
+    """The set-up commands that the user has accepted."""
+    targets: Sequence[MoveTarget]
+    tried_locks: Mapping[str, str] = field(default_factory=dict)
+    """The text that a trial has given each lock file, by its path. All but the targets keep these versions."""
+
+
+@dataclass(frozen=True, slots=True)
 class PinMove:
-    """What moves one pin in a fresh checkout in which no set-up has run."""
+    """What moves the pins of a request together."""
 
     edits: Mapping[str, str] = field(default_factory=dict)
-    """The new text of each manifest or lock file that changes, by its path. It is written before the commands run."""
+    """The new text of each manifest or lock file that changes, by its path. It is written before the commands run.
+
+    No manifest here names a local build, since a trial gives these texts to the project's own users.
+    """
     commands: tuple[Command, ...] = ()
-    """The commands that update the lock file, with install scripts off."""
-    refusal: str = ""
-    """Why the pin cannot move, and what a person must do. If it is set, there are no edits and no commands."""
+    """The commands that update the lock file and what is exported from it, with install scripts off."""
+    files: Mapping[str, str] = field(default_factory=dict)
+    """The files in ``MOVE_FOLDER`` that the commands need."""
+    variables: Mapping[str, str] = field(default_factory=dict)
+    """The environment variables for the commands, and in a trial for the set-up and the tests too."""
+    refusals: Mapping[str, str] = field(default_factory=dict)
+    """For each package that ecos cannot move, why, and what a person must do. The other pins move all the same."""
+    conflict: str = ""
+    """Which bound of the project excludes a target, and how to raise it. If it is set, nothing moves."""
+    refusal: str = ""  # TRANSITION
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class ResolvedPackage:
+    """One version of a package that a lock file, an exported file or a git requirement names."""
+
+    name: str
+    version: str
+    """The version, or for a package from git the commit, or else the ref."""
+    source: str
+    """The registry, repository or folder, without credentials. It is the same for all versions."""
+    digest: str = ""
+    """A short digest of what else fixes its code, such as its hash."""
+
+
+def locate_build(package: str) -> str:
+    """Return the folder of a working tree whose only file is the archive that was built from a sibling."""
+    return f"{LINKS_FOLDER}/builds/{quote(package, safe='').replace('%', '_')}"
 
 
 class BasicToolchain(ABC):
@@ -135,29 +202,36 @@ class Toolchain(BasicToolchain):
     installed_folders: tuple[str, ...] = ()
     """The folders into which it installs packages, at any depth. New files there are never published."""
 
-    @abstractmethod
-    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        """Return how the project pins ``library``. A dependency on a folder is no pin."""
+    def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
+        """Return the project's pin of each package of ``library``. A dependency on a folder is no pin."""
+        return [*filter(None, [self.find_pin(files, library)])]  # type: ignore[attr-defined] # TRANSITION
+
+    def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
+        """Return the pins of ``library`` that the package in ``folder`` of ``files`` passes on to its users.
+
+        Its lock file and its development dependencies do not count. A row that always has a lock file needs none.
+        """
+        return []
 
     @abstractmethod
     def plan_link(self, request: LinkRequest) -> Link:
         """Return what links the stand-ins of ``request``, whose pins are all of this toolchain."""
 
-    @abstractmethod
-    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        """Return what moves ``pin`` and its lower bound to ``target``, which is a version or a whole commit id."""
+    def plan_moves(self, request: MoveRequest) -> PinMove:
+        """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once."""
+        row = request.targets[0]  # TRANSITION
+        return self.plan_move(request.files, row.pin, row.target)  # type: ignore[attr-defined,no-any-return]
+
+    def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
+        """List all packages of a lock file or an exported file, or the git requirements of a manifest."""
+        return set()
 
     @abstractmethod
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
-        """Return whether a commit changes nothing but the pins of ``packages``, and the lock entries that they need.
+        """Return whether a commit changes only the requirements of ``packages``, and what ``list_packages`` shows.
 
-        Each package must come from the same source as before. ``before`` and ``after`` have only this
-        toolchain's files that differ, and ``.gitmodules``.
+        ``before`` and ``after`` have only this toolchain's files that differ, and ``.gitmodules``.
         """
-
-    def add_setup_options(self, command: Command, setup: Sequence[Command]) -> Command:
-        """Return a command of its move, with the options of the accepted ``setup`` that it needs too."""
-        return command
 
     def list_registries(self, files: ProjectFiles) -> set[str]:
         """Return the registries in its lock file, if a move may write the user's own registry there."""

@@ -35,6 +35,7 @@ class PinnedPackage(Struct, frozen=True):
     """The name of the toolchain. It is empty if only the profile's own commands know the package."""
     package: PackageName
     kind: PinKind
+    is_indirect: bool = False
 
 
 class SiblingCommit(Struct, frozen=True):

@@ -14,6 +14,7 @@ from bot.runner.git.work_folder import Copy, WorkFolder
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.remote import RemoteRepository
 from bot.toolchains.encoding import encode_manifest
+from bot.toolchains.toolchain import MOVE_FOLDER
 
 _MAX_UNREMOVABLE_FOLDERS = 20
 
@@ -67,6 +68,19 @@ class FreshCheckout:
         for path, text in texts.items():
             file = self.folder.tree / path
             file.write_bytes(encode_manifest(path, text, file.read_bytes()))
+
+    def write_move_files(self, contents: Mapping[str, bytes]) -> None:
+        """Write files into ``MOVE_FOLDER``, before any command has run."""
+        for path, content in contents.items():
+            file = self.folder.tree / path
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
+
+    def read_move_files(self) -> dict[str, bytes]:
+        """Return the files that commands have left in ``MOVE_FOLDER``. A link could lead out of their wrapper."""
+        tree = self.folder.tree.resolve()
+        files = (file for file in (tree / MOVE_FOLDER).rglob("*") if file.is_file() and file.resolve() == file)
+        return {file.relative_to(tree).as_posix(): file.read_bytes() for file in files}
 
     async def commit_changes(self) -> str:
         """Commit what commands have changed, fetch that commit into the clone, and return it."""

@@ -10,7 +10,7 @@ from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
 from bot.toolchains.project_command import Command, list_root_commands
-from bot.toolchains.table import TOOLCHAINS, find_pin
+from bot.toolchains.table import TOOLCHAINS, find_pins, get_toolchain
 from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, ProjectFiles, StandIn
 from bot.vocabulary import PinKind
 
@@ -26,17 +26,58 @@ class PinnedSibling:
 
 def find_pin_for_profile(
     profile: AgentLaunchProfile, repository: str, files: ProjectFiles, library: Library
-) -> Pin | None:
-    """Return how ``repository`` pins ``library``, as the table of toolchains or the profile's own commands see it."""
-    pin = find_pin(files, library)
-    if pin is None and profile.link_commands_for(repository):
-        pin = Pin("", library.repository.partition("/")[2], PinKind.COMMIT)
+) -> Pin | None:  # TRANSITION
+    return next(iter(map_pins(profile, repository, files, [library])[library.repository]), None)
+
+
+def map_pins(
+    profile: AgentLaunchProfile, repository: str, files: ProjectFiles, libraries: Sequence[Library]
+) -> dict[str, list[Pin]]:
+    """Map the name of each of ``libraries`` to its pins in ``repository``, and to those that other libraries bring."""
+    pins = {library.repository: find_pins(files, library) for library in libraries}
+    waiting = [(library, pin) for library in libraries for pin in pins[library.repository]]
+    while waiting:
+        user, user_pin = waiting.pop()
+        for library in libraries:
+            known = {pin.package for pin in pins[library.repository]}
+            for pin in list_required_pins(user, user_pin, library):
+                if pin.package not in known:
+                    indirect = replace(pin, toolchain=user_pin.toolchain, is_indirect=True)
+                    pins[library.repository].append(indirect)
+                    waiting.append((library, indirect))
+    return {name: _fit_to_profile(found, name, profile, repository) for name, found in pins.items()}
+
+
+def list_required_pins(user: Library, user_pin: Pin, library: Library) -> list[Pin]:
+    """List the pins of ``library`` that a project gets along with the package ``user_pin`` of ``user``."""
+    toolchain = get_toolchain(user_pin.toolchain)
+    if toolchain is None or user.repository == library.repository:
+        return []
+    return toolchain.find_required_pins(user.files, user_pin.folder, library)
+
+
+def _fit_to_profile(pins: list[Pin], library: str, profile: AgentLaunchProfile, repository: str) -> list[Pin]:
+    """Return the ``pins`` of one library as the profile's own commands see them."""
+    if not pins and profile.link_commands_for(repository):
+        pins = [Pin("", library.partition("/")[2], PinKind.COMMIT)]
     own_commands = profile.pin_commands_for(repository)
-    if pin is None or not own_commands:
-        return pin
+    if not own_commands:
+        return pins
     needs_version = any("{version}" in word for command in own_commands for word in command)
     kind = PinKind.RELEASE if needs_version else PinKind.COMMIT
-    return pin if pin.kind is kind else replace(pin, kind=kind, current="")
+    return [pin if pin.kind is kind or pin.is_indirect else replace(pin, kind=kind, current="", ref="") for pin in pins]
+
+
+async def list_sibling_pins(
+    profile: AgentLaunchProfile, repository: str, files: ProjectFiles, siblings: Iterable[Sibling]
+) -> list[PinnedSibling]:
+    """List the pins that the project with ``files`` has of ``siblings``, outdated or not. Raises Outage."""
+    pairs = [
+        (sibling, Library(sibling.repository, await read_project_files(sibling.clone.git, sibling.commit)))
+        for sibling in siblings
+    ]
+    pins = map_pins(profile, repository, files, [library for _, library in pairs])
+    return [PinnedSibling(sibling, library, pin) for sibling, library in pairs for pin in pins[library.repository]]
 
 
 async def find_pinned_siblings(
@@ -44,21 +85,17 @@ async def find_pinned_siblings(
 ) -> list[PinnedSibling]:
     """Find the siblings that must stand in for a package of the project with ``files``. Raises Outage.
 
-    Without a test command there are none, since ecos could not tell later whether a pin must move.
+    Without a test command there are none, since ecos could not test a moved pin.
     """
     profile = parts.profile
     if not profile.test_commands_for(repository) or profile.link_commands_for(repository) == ():
         return []
-    pinned = []
-    for sibling in siblings:
-        if not sibling.pull_numbers:
-            continue
-        library_files = await read_project_files(sibling.clone.git, sibling.commit)
-        library = Library(sibling.repository, library_files)
-        pin = find_pin_for_profile(profile, repository, files, library)
-        if pin and (sibling.is_unmerged or await _lacks_merged_work(parts, sibling, pin)):
-            pinned.append(PinnedSibling(sibling, library, pin))
-    return pinned
+    with_work = [sibling for sibling in siblings if sibling.pull_numbers]
+    return [
+        row
+        for row in await list_sibling_pins(profile, repository, files, with_work)
+        if row.sibling.is_unmerged or await _lacks_merged_work(parts, row.sibling, row.pin)
+    ]
 
 
 async def _lacks_merged_work(parts: RunnerParts, sibling: Sibling, pin: Pin) -> bool:

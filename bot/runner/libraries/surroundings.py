@@ -1,7 +1,7 @@
 """Gathers all that one commit gets from other repositories, for a workspace and for a fresh checkout alike."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
@@ -31,6 +31,12 @@ class Surroundings:
     commands_digest: str = ""
     """The digest of the set-up and test commands that the profile has for the commit's repository."""
     has_wrapper: bool = False
+    local_builds: Sequence[PinnedSibling] = ()
+    """The siblings that a fresh checkout gets built but not linked, since a trial moves pins to these builds."""
+    move_variables: Mapping[str, str] = field(default_factory=dict)
+    """The variables with which the set-up finds what a trial has moved the pins to."""
+    move_files: Mapping[str, bytes] = field(default_factory=dict)
+    """The files that this move has left in ``MOVE_FOLDER``, by their path from the working tree."""
 
     @property
     def served_copies(self) -> list[ServedCopy]:
@@ -45,7 +51,9 @@ class Surroundings:
         has_ssh = "GIT_SSH_COMMAND" in (*job.profile.environment, *job.profile.variables)
         return replace(
             job,
-            link=replace(link, variables={**self.dependencies.build_variables(), **link.variables}),
+            link=replace(
+                link, variables={**self.dependencies.build_variables(), **self.move_variables, **link.variables}
+            ),
             git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
             sources=(*(sibling.remote.id for sibling in self.siblings), *(copy.id for copy in self.served_copies)),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
@@ -57,17 +65,17 @@ class Surroundings:
         return find_unreadable_dependency(output, not_served)
 
     def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
-        packages = {
-            row.sibling.name: PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind) for row in self.stand_ins
-        }
+        """List each sibling, once for each package that it stands in for."""
+        packages: dict[str, list[PinnedPackage | None]] = {}
+        for row in self.stand_ins:
+            package = PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind, row.pin.is_indirect)
+            packages.setdefault(row.sibling.name, []).append(package)
         return tuple(
             SiblingCommit(
-                id=sibling.remote.id,
-                commit=sibling.commit,
-                stands_in_for=packages.get(sibling.name),
-                pull_requests=sibling.pull_numbers,
+                id=sibling.remote.id, commit=sibling.commit, stands_in_for=package, pull_requests=sibling.pull_numbers
             )
             for sibling in self.siblings
+            for package in packages.get(sibling.name, [None])
         )
 
     def describe_for_agent(self) -> list[SiblingNote]:

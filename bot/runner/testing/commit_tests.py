@@ -126,6 +126,7 @@ class CommitTester:
             )
             job = surroundings.add_to_job(job)
             checkout.tree.write_dependency_files(surroundings.served_copies, job.link.files)
+            checkout.write_move_files(surroundings.move_files)
             yield checkout, job
 
     async def _run(

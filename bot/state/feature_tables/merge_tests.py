@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.merge_tests import MergeTestOffer
+from bot.record.pins import PinTrial
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, IssueId, RepoId, TextId
@@ -89,6 +90,12 @@ class MergeTest:
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the order of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
+    trial: PinTrial | None = None
+    """The trial of its pins, if the tests have passed with stand-ins. An older runner makes none."""
+    tried_locks: TextId | None = None
+    """The trial's changes to lock files, from which the real move starts."""
+    remote_agent: str = ""
+    """The agent whose token has reported ``tried_locks``. It is empty for the operator's own runner."""
 
     @property
     def gap(self) -> MergeTestGap | None:

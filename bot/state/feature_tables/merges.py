@@ -3,6 +3,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
+from bot.record.pins import PinTrial
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
@@ -63,6 +64,10 @@ class MergeCause(StrEnum):
     """The test could not run, which is a wait. With a ``gap`` it could not compare, which is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
+    PINS_FAILED = "pins-failed"
+    """The trial of its pins has failed."""
+    PINS_CHANGED = "pins-changed"
+    """A new trial of its pins has found something that the request's list did not show."""
     BRANCH_UNREAD = "branch-unread"
     WORK_REMOVED = "work-removed"
     UNREAD_COMMAND = "unread-command"
@@ -144,6 +149,8 @@ class LibraryPin:
     kind: PinKind
     release: str = ""
     """The version to move the pin to, if the person who asked for the merge has named one."""
+    is_indirect: bool = False
+    """Whether only another library requires the package, so that the repository has no pin of its own."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,6 +181,10 @@ class PinnedPull:
     """The commit that the merge left on ``base``."""
     dependents: tuple[IssueId, ...] = ()
     """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
+    trial: PinTrial | None = None
+    """The trial of its pins that the requester was shown. The request covers these changes of packages."""
+    awaits_pins: bool = False
+    """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
 
     @property
     def has_stopped(self) -> bool:

@@ -5,6 +5,7 @@ request must pass without it before it is merged. ``features/runs`` writes the t
 """
 
 from bot.frozen import dataclass
+from bot.record.pins import KeptPin
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, is_awaiting_merge
@@ -55,6 +56,10 @@ class CommitResult:
     """Whether they ran in a wrapper. An older runner does not say."""
     is_remote: bool = False
     """Whether the runner had only an agent's token."""
+    kept_pins: tuple[KeptPin, ...] = ()
+    """The pins that had a stand-in, and have not moved."""
+    stale_files: tuple[str, ...] = ()
+    """The files that still name the old version of a moved pin."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,10 +70,12 @@ class PinObstacle:
     stage: PinStage
     at: Instant
     libraries: tuple[RepoId, ...] = ()
-    """The libraries that lack a release."""
+    """The libraries that lack a release, or whose pins ecos cannot move."""
     command: TextId | None = None
     """The command that failed."""
     entry: Index = Index(0)
+    do_old_pins_pass: bool = False
+    """Whether the tests pass without the release or the move that it waits for. A request may then keep the pin."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ import re
 import tomllib
 from collections.abc import Collection
 
-import tomli_w
+import tomlkit
 
 from bot.toolchains.cargo.reach import list_cargo_reach
 from bot.toolchains.cargo.suite_output import READERS
@@ -23,7 +23,7 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
 
     document = tomllib.loads(new)
     grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
-    return None if grafted == document else tomli_w.dumps(grafted)
+    return None if grafted == document else tomlkit.dumps(grafted)
 
 
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:

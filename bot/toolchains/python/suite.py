@@ -5,7 +5,7 @@ import re
 import tomllib
 from collections.abc import Collection, Iterator
 
-import tomli_w
+import tomlkit
 
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
 from bot.toolchains.python.reach import list_pytest_reach
@@ -39,7 +39,7 @@ def _restore_toml(earlier: str, new: str, _scripts: Collection[str]) -> str | No
 
     document = tomllib.loads(new)
     grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
-    return None if grafted == document else tomli_w.dumps(grafted)
+    return None if grafted == document else tomlkit.dumps(grafted)
 
 
 def _restore_ini(earlier: str, new: str, _scripts: Collection[str]) -> str | None:

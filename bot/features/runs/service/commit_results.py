@@ -28,7 +28,7 @@ def build_commit_result(
         commit=passed.commit,
         base=passed.base,
         profile=caller.holder.agent,
-        siblings=tuple((RepoId(sibling.id), sibling.commit) for sibling in siblings),
+        siblings=tuple({RepoId(sibling.id): sibling.commit for sibling in siblings}.items()),
         stand_ins=tuple(filter(None, map(_build_stand_in, siblings))),
         only_in_workspace=passed.only_in_workspace,
         has_old_failures=passed.has_old_failures,
@@ -53,5 +53,5 @@ def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
     if package is None:
         return None
     repo = RepoId(sibling.id)
-    pin = LibraryPin(repo, package.toolchain, package.package, package.kind)
+    pin = LibraryPin(repo, package.toolchain, package.package, package.kind, is_indirect=package.is_indirect)
     return UsedStandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from pathlib import PurePath
 
 from bot.features.runs.pin_arguments import PinTarget
 from bot.runner.agents import supervise
@@ -19,7 +20,7 @@ from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand, list_root_commands, place_in_root
 from bot.toolchains.table import get_toolchain, names_new_registry
-from bot.toolchains.toolchain import Library, Pin, PinMove, ProjectFiles
+from bot.toolchains.toolchain import Library, MoveRequest, MoveTarget, Pin, PinMove, ProjectFiles
 
 
 class PinCommandFailed(Exception):
@@ -104,10 +105,10 @@ class PinMover:
             return PinMove(commands=fill_placeholders(own_commands, values))
         toolchain = get_toolchain(pin.toolchain)
         assert toolchain is not None, "the job moves only pins for which there is a command"
-        move = toolchain.plan_move(files, pin, target)
         setup = list_root_commands(profile.setup_commands_for(self.head.base.repository))
-        commands = tuple(toolchain.add_setup_options(command, setup) for command in move.commands)
-        return replace(move, commands=commands)
+        return toolchain.plan_moves(
+            MoveRequest(PurePath(), files, setup, [MoveTarget(pin, Library("", files), target)])
+        )
 
     async def _check_commit(self, before: ProjectFiles, commit: str, command: str) -> None:
         """Raise PinCommandFailed if ``command`` has written what must not be published."""

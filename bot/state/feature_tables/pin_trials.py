@@ -1,0 +1,66 @@
+"""Says which trial of its pins counts for a pull request, and whether another is due.
+
+A trial is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
+"""
+
+from bot.record.pins import PinTrial
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
+from bot.state.feature_tables.merges import is_awaiting_merge
+from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.state.model import State
+from bot.vocabulary import IssueId, ItemState, PinStage
+
+_STAGES_WITH_TRIAL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)
+MAX_FAILURES_PER_HEADS = 2
+"""A repair may find nothing to change. The trial then gets a second chance, and after that waits for a request."""
+
+
+def find_last_trial(pull: IssueId, head: str, state: State) -> PinTrial | None:
+    """Return the newest trial of the pins that ``head`` has yet to move. A failure counts only for its own commits."""
+    if not list_stand_ins(pull, head, state):
+        return None
+    current = _list_current_tests(pull, head, state)
+    for test in reversed(list_finished_tests(pull, state)):
+        if test.trial and (test in current or not test.trial.has_failed):
+            return test.trial
+    return None
+
+
+def list_tried_heads(pull: IssueId, head: str, state: State) -> tuple[tuple[IssueId, str], ...]:
+    """List the open pull requests that stood in, and last ``pull``, each with its commit."""
+    needed = {other for stand_in in list_stand_ins(pull, head, state) for other in stand_in.pulls}
+    unmerged = (other for other in sorted(needed) if other not in state.items or state.items[other].is_open_pull)
+    return (*((other, state.head_commits.get(other, "")) for other in unmerged), (pull, head))
+
+
+def is_trial_due(pull: IssueId, state: State) -> bool:
+    """Return whether the newest commits of ``pull`` and of its libraries lack a trial. A request orders its own."""
+    head = state.head_commits.get(pull, "")
+    if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_TRIAL or is_awaiting_merge(pull, state):
+        return False
+    needed = (state.items.get(other) for stand_in in list_stand_ins(pull, head, state) for other in stand_in.pulls)
+    if any(item and item.state is ItemState.CLOSED for item in needed) or _awaits_retest(pull, state):
+        return False
+    outcomes = [test.outcome for test in _list_current_tests(pull, head, state)]
+    return len(outcomes) < MAX_FAILURES_PER_HEADS and {*outcomes} <= {MergeTestOutcome.FAILED}
+
+
+def awaits_repair_of_pins(pull: IssueId, head: str, state: State) -> bool:
+    """Return whether the trial of ``head`` has failed, and its repair has not ended."""
+    trial = find_last_trial(pull, head, state)
+    return trial is not None and trial.has_failed and _awaits_retest(pull, state)
+
+
+def _awaits_retest(pull: IssueId, state: State) -> bool:
+    return any(request.flaw is RepairReason.DEPENDENCY_CHANGED for request in list_open_repair_requests(pull, state))
+
+
+def _list_current_tests(pull: IssueId, head: str, state: State) -> list[MergeTest]:
+    """List the tests that had ``head``, and no other commit of a library's pull request than its newest."""
+    heads = list_tried_heads(pull, head, state)
+    return [
+        test
+        for test in list_finished_tests(pull, state)
+        if all(commit in files.commits for files in test.files for other, commit in heads if other.repo == files.repo)
+    ]

@@ -1,0 +1,41 @@
+"""Lists the packages that differ between two commits. A trial of pins and the guard of their move both use this."""
+
+from collections.abc import Iterator
+
+from bot.record.pins import PackageChange
+from bot.toolchains.table import TOOLCHAINS, is_manifest
+from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
+
+SUBMODULE_SOURCE = "submodule"
+
+
+def list_package_changes(before: ProjectFiles, after: ProjectFiles) -> set[PackageChange]:
+    """List the versions that any file has gained or lost. Files that are the same in both need not be given."""
+    changes = set(_compare_packages(_list_submodules(before), _list_submodules(after)))
+    for path, text in after.texts.items():
+        if (old_text := before.texts.get(path, "")) != text:
+            changes.update(_compare_packages(_list_packages(path, old_text), _list_packages(path, text)))
+    return changes
+
+
+def _list_submodules(files: ProjectFiles) -> set[ResolvedPackage]:
+    return {ResolvedPackage(path, commit, SUBMODULE_SOURCE) for path, commit in files.submodules.items()}
+
+
+def _list_packages(path: str, text: str) -> set[ResolvedPackage]:
+    readers = (toolchain for toolchain in TOOLCHAINS if is_manifest(path, [toolchain]))
+    return {package for toolchain in readers for package in toolchain.list_packages(path, text)}
+
+
+def _compare_packages(old: set[ResolvedPackage], new: set[ResolvedPackage]) -> Iterator[PackageChange]:
+    sources_by_name: dict[str, set[str]] = {}
+    for package in old:
+        sources_by_name.setdefault(package.name, set()).add(package.source)
+    all_sources = {package.source for package in old}
+    for package in old - new:
+        yield PackageChange(package.name, package.version, package.source, is_removed=True)
+    for package in new - old:
+        has_new_source = package.source not in sources_by_name.get(package.name, all_sources)
+        yield PackageChange(
+            package.name, package.version, package.source, package.digest, has_new_source=has_new_source
+        )
