@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import Library, Link, LinkRequest, MoveRequest, Pin, PinMove, ProjectFiles, Toolchain
 from bot.vocabulary import PinKind
 
 _MANIFEST = ".gitmodules"
@@ -60,13 +60,14 @@ class Submodules(Toolchain):
     def is_install_command(self, command: Command) -> bool:
         return command[:1] == ("git",) and "submodule" in command
 
-    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        for submodule in list_submodules(files.texts.get(_MANIFEST, "")):
-            commit = files.submodules.get(submodule.path)
-            is_usable = _PATH_PATTERN.fullmatch(submodule.path)
-            if commit and is_usable and _names_repository(submodule.address, library.repository):
-                return Pin(self.name, submodule.path, PinKind.COMMIT, commit)
-        return None
+    def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
+        return [
+            Pin(self.name, submodule.path, PinKind.COMMIT, files.submodules[submodule.path])
+            for submodule in list_submodules(files.texts.get(_MANIFEST, ""))
+            if submodule.path in files.submodules
+            and _PATH_PATTERN.fullmatch(submodule.path)
+            and _names_repository(submodule.address, library.repository)
+        ]
 
     def plan_link(self, request: LinkRequest) -> Link:
         # With the commit in the index, a later `git submodule update` keeps the link.
@@ -74,8 +75,10 @@ class Submodules(Toolchain):
         paths = [stand_in.pin.package for stand_in in request.stand_ins]
         return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
 
-    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        return PinMove(commands=(_build_staging_command(pin.package, target),))
+    def plan_moves(self, request: MoveRequest) -> PinMove:
+        return PinMove(
+            commands=tuple(_build_staging_command(move.pin.package, move.target) for move in request.targets)
+        )
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return (

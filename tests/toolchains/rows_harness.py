@@ -1,13 +1,15 @@
 """Uses a row as the runner does, on a kit's library and app, which are served as private repositories are."""
 
 import shutil
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
+from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.project_command import list_root_commands, place_in_root
-from bot.toolchains.table import add_link_to_setup, find_pin, get_toolchain, is_manifest
-from bot.toolchains.toolchain import Library, LinkRequest, Pin, ProjectFiles, StandIn
+from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
+from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, ProjectFiles, StandIn
 from tests.toolchains.kits.kit import Kit, write_files
 
 HOST = "git.example.test"
@@ -76,10 +78,31 @@ class Workbench:
     def read_library(self, name: str) -> Library:
         return Library(f"acme/{name}", self.read_files(self.locate(name)))
 
+    def find_pins(self, name: str = "lib") -> list[Pin]:
+        return find_pins(self.read_files(self.locate("app")), self.read_library(name))
+
     def find_pin(self, name: str = "lib") -> Pin:
-        pin = find_pin(self.read_files(self.locate("app")), self.read_library(name))
-        assert pin is not None
-        return pin
+        return self.find_pins(name)[0]
+
+    def list_targets(self, target: str, name: str = "lib", **options: bool) -> list[MoveTarget]:
+        """Return a target for each pin of the library ``name``. An empty ``target`` stands for a local build."""
+        library = self.read_library(name)
+        sibling_name = "" if target else name
+        return [MoveTarget(pin, library, target, sibling_name=sibling_name, **options) for pin in self.find_pins(name)]
+
+    def copy_sibling(self, name: str, tree: Path) -> Path:
+        sibling = tree.parent / name
+        shutil.rmtree(sibling, ignore_errors=True)
+        return shutil.copytree(self.locate(name), sibling, ignore=shutil.ignore_patterns(".git"))
+
+    @contextmanager
+    def add_variables(self, variables: Mapping[str, str]) -> Iterator[None]:
+        environment = self.kit.environment
+        self.kit.environment = environment | dict(variables)
+        try:
+            yield
+        finally:
+            self.kit.environment = environment
 
     def check_out(self) -> Path:
         self.checkout_count += 1
@@ -92,38 +115,55 @@ class Workbench:
         tree = tree or self.check_out()
         stand_ins = []
         for name in names:
-            sibling = tree.parent / name
-            shutil.rmtree(sibling, ignore_errors=True)
-            shutil.copytree(self.locate(name), sibling, ignore=shutil.ignore_patterns(".git"))
+            sibling = self.copy_sibling(name, tree)
             commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
-            stand_ins.append(StandIn(self.find_pin(name), self.read_library(name), sibling, commit))
+            stand_ins += (StandIn(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name))
         row = get_toolchain(stand_ins[0].pin.toolchain)
         link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins))
         write_files(tree, link.files)
-        environment = self.kit.environment
-        self.kit.environment = environment | dict(link.variables)
-        try:
+        with self.add_variables(link.variables):
             for command in (
                 *list_root_commands(add_link_to_setup(place_in_root(*self.kit.setup), link)),
                 *self.kit.test,
             ):
                 self.kit.run(tree, *command)
-        finally:
-            self.kit.environment = environment
         assert self.kit.run(tree, "git", "status", "--porcelain", "--ignore-submodules") == ""
         return tree
 
-    def move(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
-        """Move the app's pin and commit that. Return the files that differ, as the guard gets them."""
-        tree = self.check_out()
-        pin = self.find_pin(name)
-        before = self.read_files(tree)
-        row = get_toolchain(pin.toolchain)
-        move = row.plan_move(before, pin, target)
-        write_files(tree, move.edits)
-        for command in move.commands:
-            self.kit.run(tree, *row.add_setup_options(command, self.kit.setup))
+    def run_moves(self, tree: Path, targets: Sequence[MoveTarget], tried_locks: Mapping[str, str]) -> Mapping[str, str]:
+        """Move the pins in the checkout ``tree``, and stage the result. Return the variables of the move."""
+        row = get_toolchain(targets[0].pin.toolchain)
+        move = row.plan_moves(MoveRequest(tree, self.read_files(tree), self.kit.setup, targets, tried_locks))
+        assert not move.conflict, f"The move failed: {move.conflict}"
+        assert not move.refusals, f"The move failed: {move.refusals}"
+        write_files(tree, {**move.edits, **move.files})
+        with self.add_variables(move.variables):
+            for command in move.commands:
+                self.kit.run(tree, *command)
         self.kit.run(tree, "git", "add", "--all")
+        return move.variables
+
+    def try_moves(self, targets: Sequence[MoveTarget], tree: Path | None = None) -> ProjectFiles:
+        """Move the pins in a scratch checkout, set it up and test it, as a trial does. Return its files."""
+        tree = tree or self.check_out()
+        for name in {target.sibling_name for target in targets} - {""}:
+            self.copy_sibling(name, tree)
+        with self.add_variables(self.run_moves(tree, targets, {})):
+            for command in (*self.kit.setup, *self.kit.test):
+                self.kit.run(tree, *command)
+        return self.read_files(tree)
+
+    def move(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
+        return self.move_together(self.list_targets(target, name))
+
+    def move_together(
+        self, targets: Sequence[MoveTarget], tried: ProjectFiles | None = None
+    ) -> tuple[ProjectFiles, ProjectFiles]:
+        """Move the app's pins and commit that. Return the files that differ, as the guard gets them."""
+        tree = self.check_out()
+        before = self.read_files(tree)
+        tried_texts = tried.texts if tried else {}
+        self.run_moves(tree, targets, {path: text for path, text in tried_texts.items() if is_lock_file(path)})
         self.kit.run(tree, "git", "commit", "--message=Move the pin")
         self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))
         after = self.read_files(tree)
@@ -139,9 +179,9 @@ class Workbench:
     def move_and_test(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
         """Move the pin. It must reach ``target``, pass the guard, and pass the tests in a fresh checkout."""
         before, after = self.move(target, name)
-        pin = self.find_pin(name)
-        assert target.startswith(pin.current)
-        assert get_toolchain(pin.toolchain).moves_only_pins(before, after, [pin.package])
+        pins = self.find_pins(name)
+        assert all(target.startswith(pin.current) for pin in pins)
+        assert get_toolchain(pins[0].toolchain).moves_only_pins(before, after, [pin.package for pin in pins])
         tree = self.check_out()
         for command in (*self.kit.setup, *self.kit.test):
             self.kit.run(tree, *command)

@@ -1,11 +1,8 @@
-"""What the rows of submodules, npm, pnpm, Go and cargo read from files, write into them, and let pass as a move."""
-
-import json
+"""What the rows of submodules, Go and cargo read from files, write into them, and let pass as a move."""
 
 import pytest
 
 from bot.toolchains.cargo.manifest import raise_lower_bound
-from bot.toolchains.node.specifiers import move_specifier
 from bot.toolchains.submodules import Submodule, list_submodules
 from bot.toolchains.table import find_pin, get_toolchain
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
@@ -22,14 +19,8 @@ def build_files(texts, submodules=None):
 
 LIBRARY = Library(
     "Acme/lib",
-    build_files(
-        {"package.json": '{"name": "lib"}', "go.mod": f"module {MODULE}\n", "Cargo.toml": '[package]\nname = "lib"\n'}
-    ),
+    build_files({"go.mod": f"module {MODULE}\n", "Cargo.toml": '[package]\nname = "lib"\n'}),
 )
-
-
-def depend_on(specifier, name="lib"):
-    return {"package.json": json.dumps({"devDependencies": {name: specifier}})}
 
 
 def require(version, rest=""):
@@ -43,19 +34,6 @@ def add_submodule(address, path="vendor/lib"):
 @pytest.mark.parametrize(
     ("texts", "expected"),
     [
-        (depend_on("^1.0.0"), Pin("npm", "lib", PinKind.RELEASE)),
-        (depend_on("1.0.0"), Pin("npm", "lib", PinKind.RELEASE, "1.0.0")),
-        (depend_on("github:acme/lib#v1", "maths"), Pin("npm", "maths", PinKind.COMMIT)),
-        (depend_on(f"git+ssh://git@github.com:acme/lib.git#{OLD}"), Pin("npm", "lib", PinKind.COMMIT, OLD)),
-        (depend_on("git+http://127.0.0.1:8000/acme/lib.git"), Pin("npm", "lib", PinKind.COMMIT)),
-        (depend_on("^1.0.0") | {"pnpm-lock.yaml": ""}, Pin("pnpm", "lib", PinKind.RELEASE)),
-        (depend_on("^1.0.0") | {"yarn.lock": ""}, None),
-        (depend_on("other/lib"), None),
-        (depend_on("file:../lib"), None),
-        (depend_on("../lib"), None),
-        (depend_on("npm:other@1"), None),
-        (depend_on("acme/lib", "--global"), None),
-        (depend_on("workspace:*") | {"pnpm-lock.yaml": ""}, None),
         (require("v2.0.0+incompatible"), Pin("go", MODULE, PinKind.RELEASE, "2.0.0")),
         (require(f"v1.0.1-0.20240101000000-{OLD[:12]}"), Pin("go", MODULE, PinKind.COMMIT, OLD[:12])),
         (require("v1.0.0", f"replace {MODULE} => ../lib"), None),
@@ -78,26 +56,6 @@ def test_pin_is_found_only_for_the_library_and_with_a_safe_name(texts, expected)
 def test_submodules_are_listed_despite_quotes_comments_and_other_sections():
     text = '[submodule "a"]\n URL = "../a b.git" # ours\n path=a ; here\n[core]\n url = other\n'
     assert list_submodules(text) == [Submodule("a", "../a b.git")]
-
-
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("^1.0.0", "^2.1.0"),
-        ("~2.0.3", "~2.1.0"),
-        ("2.0.0-beta.1", "2.1.0"),
-        ("< 3 >= 1.0", "< 3 >= 2.1.0"),
-        (">1.0.0 <=2.0.0", ">=2.1.0 <=2.0.0"),
-        ("2.x", "^2.1.0"),
-        ("2.0", "~2.1.0"),
-        ("1.0 - 3.0", "2.1.0 - 3.0"),
-        ("^1.0.0 || ^2.0.0 || ^3.0.0", "^2.1.0 || ^3.0.0"),
-        ("*", "*"),
-        ("latest", "latest"),
-    ],
-)
-def test_lower_bound_of_a_node_range_is_raised(old, new):
-    assert move_specifier(old, "2.1.0") == new
 
 
 @pytest.mark.parametrize(
@@ -135,45 +93,6 @@ def test_cargo_git_pin_moves_in_each_layout_and_gets_no_lock_file(old, new):
     assert cargo.moves_only_pins(before, build_files(move.edits), ["lib"])
 
 
-def write_npm(version, *needs):
-    def describe(name, version):
-        address = f"https://registry.test/{name}/-/{name}-{version}.tgz"
-        return {"version": version, "resolved": address, "integrity": f"hash-{name}-{version}"}
-
-    manifest = {"dependencies": {"lib": f"^{version}", "other": "^3.0.0"}}
-    ranges = {"shared": "^4.0.0"} | dict.fromkeys(needs, "^5.0.0")
-    packages = {
-        "": manifest,
-        "node_modules/lib": describe("lib", version) | {"dependencies": ranges},
-        "node_modules/other": describe("other", "3.0.0"),
-        "node_modules/shared": describe("shared", "4.0.0"),
-        **{f"node_modules/{name}": describe(name, "5.0.0") for name in needs},
-    }
-    return {
-        "package.json": json.dumps(manifest | {"scripts": {"test": "jest"}}),
-        "package-lock.json": json.dumps({"lockfileVersion": 3, "packages": packages}),
-    }
-
-
-def write_pnpm(version, need):
-    lock = f"""lockfileVersion: '9.0'
-importers:
-  .:
-    dependencies:
-      lib: {{specifier: ^{version}, version: {version}}}
-      other: {{specifier: '*', version: 3.0.0}}
-packages:
-  lib@{version}: {{resolution: {{integrity: hash-lib-{version}}}}}
-  other@3.0.0: {{resolution: {{integrity: hash-other}}}}
-  {need}@5.0.0: {{resolution: {{integrity: hash-{need}}}}}
-snapshots:
-  lib@{version}: {{dependencies: {{{need}: 5.0.0}}}}
-  other@3.0.0: {{}}
-  {need}@5.0.0: {{}}
-"""
-    return {"pnpm-lock.yaml": lock, "pnpm-workspace.yaml": f"minimumReleaseAgeExclude: [lib@{version}]"}
-
-
 def write_cargo(version, need):
     def describe(name, version, dependencies="[]"):
         source = f'source = "sparse+https://registry.test/"\nchecksum = "hash-{name}"\n'
@@ -193,8 +112,6 @@ def write_go(version, need):
 
 
 MOVES = {
-    "npm": (write_npm("1.0.0", "dropped"), write_npm("1.1.0", "added")),
-    "pnpm": (write_pnpm("1.0.0", "dropped"), write_pnpm("1.1.0", "added")),
     "cargo": (write_cargo("1.0.0", "dropped"), write_cargo("1.1.0", "added")),
     "go": (write_go("1.0.0", "dropped"), write_go("1.1.0", "added")),
 }
@@ -220,36 +137,7 @@ def test_guard_accepts_a_move_only_for_its_package_and_with_the_same_well_formed
     ("row", "old", "new"),
     [
         *((row, "hash-other", "hash-changed") for row in MOVES),
-        *((row, "3.0.0", "3.1.0") for row in ("pnpm", "cargo")),
-        (
-            "npm",
-            '3.0.0", "resolved": "https://registry.test/other/-/other-3.0.0',
-            '3.1.0", "resolved": "https://registry.test/other/-/other-3.1.0',
-        ),
-        (
-            "npm",
-            '4.0.0", "resolved": "https://registry.test/shared/-/shared-4.0.0',
-            '4.1.0", "resolved": "https://registry.test/shared/-/shared-4.1.0',
-        ),
-        ("npm", "jest", "true"),
-        ("npm", "^1.1.0", "*"),
-        ("npm", "^1.1.0", "file:../lib"),
-        ("npm", "registry.test/lib/", "elsewhere.test/lib/"),
-        ("npm", "registry.test/added/", "elsewhere.test/added/"),
-        ("npm", "/lib/-/lib-1.1.0", "/lib/../else/-/else-1.1.0"),
-        ("npm", "https://registry.test/added/-/added-5.0.0.tgz", f"git+https://github.com/else/added#{NEW}"),
-        ("npm", ', "added": "^5.0.0"', ""),
-        ("npm", '"node_modules/added"', '"../node_modules/added"'),
-        ("npm", '"integrity": "hash-other-3.0.0"', '"integrity": "hash-other-3.0.0", "hasInstallScript": true'),
-        ("npm", '"packages"', '"dependencies": {"other": {"version": "9.0.0"}}, "packages"'),
-        ("pnpm", "integrity: hash-lib", "tarball: 'https://elsewhere.test/lib/-/lib-1.1.0.tgz', integrity: hash-lib"),
-        ("pnpm", "integrity: hash-added", "type: directory, directory: ../added"),
-        ("pnpm", "version: 1.1.0", "version: 'link:../lib'"),
-        ("pnpm", "other@3.0.0: {}", "other@3.0.0: {dependencies: {added: 5.0.0}}"),
-        ("pnpm", "importers:", "overrides: {other: 3.0.0}\nimporters:"),
-        ("pnpm", "[lib@1.1.0]", "[lib]"),
-        ("pnpm", "[lib@1.1.0]", "[lib@1.1.0, added@5.0.0]"),
-        ("pnpm", "[lib@1.1.0]", "[lib@1.1.0]\ndangerouslyAllowAllBuilds: true"),
+        ("cargo", "3.0.0", "3.1.0"),
         ("cargo", 'lib = "1.1.0"', 'lib = { version = "1.1.0", path = "../lib" }'),
         ("cargo", 'other = "3"', 'other = "3"\n[package]\nbuild = "else.rs"'),
         ("cargo", 'registry.test/"\nchecksum = "hash-lib', 'elsewhere.test/"\nchecksum = "hash-lib'),
