@@ -71,6 +71,11 @@ MERGING_OFF_NOTICE = (
     multiple=True,
     help="Move the pins of this library to this version, in place of one that a tag names.",
 )
+@click.option(
+    "--wait-for-pins",
+    is_flag=True,
+    help="Wait for your release of a library, or your own move of a pin, even if the tests pass with the old pin.",
+)
 @click.option("--cancel", is_flag=True, help="Cancel the request for the pull requests that are not merged yet.")
 @json_option()
 @pass_settings
@@ -82,6 +87,7 @@ def merge_command(
     despite_checks: bool,
     despite_checks_of: tuple[str, ...],
     releases: tuple[str, ...],
+    wait_for_pins: bool,
     cancel: bool,
 ) -> int:
     """Merge the pull request ITEM once its checks pass. If ITEM is a plan, merge its pull requests in order.
@@ -109,7 +115,14 @@ def merge_command(
     merge_list = call_as_operator(
         environment,
         LIST_OPERATION,
-        ListMerge(item, releases=named, offers=offers, despite_checks_of=waived, despite_checks=despite_checks),
+        ListMerge(
+            item,
+            releases=named,
+            offers=offers,
+            despite_checks_of=waived,
+            despite_checks=despite_checks,
+            wait_for_pins=wait_for_pins,
+        ),
     )
     for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
         print_safe_text(line, err=wants_json())
@@ -128,7 +141,7 @@ def merge_command(
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
-    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap) for row in merge_list.pulls)
+    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in merge_list.pulls)
     call_as_operator(
         environment,
         REQUEST_OPERATION,
@@ -140,6 +153,7 @@ def merge_command(
             offers=offers,
             despite_checks_of=waived,
             listed_at=merge_list.listed_at,
+            wait_for_pins=wait_for_pins,
         ),
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)

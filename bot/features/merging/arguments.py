@@ -21,6 +21,8 @@ class ShownPull:
     """The profile whose test the person was promised, if any."""
     gap: str | None = dataclasses.field(default=None, compare=False)
     """The ``gap`` of the row that the person was shown. A client that leaves it out accepts the one known now."""
+    trial: str | None = dataclasses.field(default=None, compare=False)
+    """The ``trial`` of that row, which a client may leave out likewise."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +135,8 @@ class MergeListRow:
     """The keys of what ``test`` names as not checked, with spaces between them."""
     will_stop: bool = False
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
+    trial: str = ""
+    """The digest of what the trial of its pins has found, if that is more than that they move."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +151,7 @@ class ListMerge:
     """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     despite_checks: bool = False
+    wait_for_pins: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,6 +194,8 @@ class RequestMerge:
     """The pull requests to merge despite their checks, if that is not to hold for all."""
     listed_at: int = 0
     """The time of the list that the person was shown. Changes that were asked for since then stop the merge."""
+    wait_for_pins: bool = False
+    """Whether to wait for a release or a move by hand, even if the tests pass with the old pin."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -60,6 +60,7 @@ from bot.vocabulary import Instant, IssueId, Permission
 CANCEL_OPTION = "cancel"
 DESPITE_CHECKS_OPTION = "despite-checks"
 DESPITE_CHECKS_OF_OPTION = "despite-checks-of"
+WAIT_FOR_PINS_OPTION = "wait-for-pins"
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +70,7 @@ class Merge(Command):
     despite_checks: bool = False
     cancel: bool = False
     despite_checks_of: tuple[ItemMention, ...] = ()
+    wait_for_pins: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +108,7 @@ class MergeCancellable(FeatureDetail):
 
 
 def _parse_merge_options(parser: ArgumentParser) -> Merge:
-    """Parse the arguments of ``/ecos merge``, which are at most one of its options. That with an item may repeat.
+    """Parse the arguments of ``/ecos merge``. ``--cancel`` stands alone, and only the option with an item may repeat.
 
     Any other word is a mistake, since "merge later" must not merge.
     """
@@ -117,9 +119,13 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
         option = word.text.lower()
         if option == DESPITE_CHECKS_OF_OPTION and not (command.cancel or command.despite_checks):
             pull = parser.parse_item_after(word)
-            command = Merge(despite_checks_of=(*command.despite_checks_of, pull))
-        elif option in (CANCEL_OPTION, DESPITE_CHECKS_OPTION) and command == Merge():
-            command = Merge(despite_checks=option == DESPITE_CHECKS_OPTION, cancel=option == CANCEL_OPTION)
+            command = replace(command, despite_checks_of=(*command.despite_checks_of, pull))
+        elif option == DESPITE_CHECKS_OPTION and command in (Merge(), Merge(wait_for_pins=True)):
+            command = replace(command, despite_checks=True)
+        elif option == WAIT_FOR_PINS_OPTION and not (command.cancel or command.wait_for_pins):
+            command = replace(command, wait_for_pins=True)
+        elif option == CANCEL_OPTION and command == Merge():
+            command = Merge(cancel=True)
         else:
             raise parser.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     return command
@@ -128,11 +134,12 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
 def _format_options(command: Merge) -> tuple[str, ...]:
     if command.cancel:
         return (f"--{CANCEL_OPTION}",)
+    words = [f"--{WAIT_FOR_PINS_OPTION}"] if command.wait_for_pins else []
     if command.despite_checks:
-        return (f"--{DESPITE_CHECKS_OPTION}",)
-    return tuple(
-        word for pull in command.despite_checks_of for word in (f"--{DESPITE_CHECKS_OF_OPTION}", format_reference(pull))
-    )
+        return (*words, f"--{DESPITE_CHECKS_OPTION}")
+    for pull in command.despite_checks_of:
+        words += f"--{DESPITE_CHECKS_OF_OPTION}", format_reference(pull)
+    return tuple(words)
 
 
 COMMAND_SPEC = CommandSpec(
@@ -143,11 +150,12 @@ COMMAND_SPEC = CommandSpec(
     build=lambda _: Merge(),
     read=_parse_merge_options,
     words=_format_options,
-    usage="/ecos merge [--despite-checks|--despite-checks-of <item>|--cancel]",
+    usage="/ecos merge [--wait-for-pins] [--despite-checks|--despite-checks-of <item>|--cancel]",
     examples=(
         "/ecos merge",
         "/ecos merge --despite-checks",
         "/ecos merge --despite-checks-of acme/web#21",
+        "/ecos merge --wait-for-pins",
         "/ecos merge --cancel",
     ),
     places=IN_THREADS,
@@ -215,7 +223,7 @@ async def _fetch_listing_for_comment(
     waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
     prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
     listed = MergeListed(
-        pulls=listing.pin_pulls(state),
+        pulls=listing.pin_pulls(state, wait_for_pins=command.wait_for_pins),
         left_out=listing.left_out,
         unproven=unproven,
         may_write=may_write,

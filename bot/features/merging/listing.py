@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import field
 
+from bot.features.merging.arguments import NamedRelease
 from bot.features.merging.caveats import (
     MergeCaveat,
     add_removal_caveats,
@@ -13,6 +14,8 @@ from bot.features.merging.caveats import (
 )
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
+from bot.features.merging.named_releases import apply_named_releases
+from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.prediction_data import LeftOut, OmissionReason
 from bot.features.merging.remote_repository import (
     MergeablePull,
@@ -56,8 +59,18 @@ class MergeListing:
     updatable: frozenset[IssueId] = frozenset()
     """Those of ``trusted`` whose base may require them to be up to date."""
 
-    def pin_pulls(self, state: State, offers: Sequence[MergeTestOffer] = ()) -> tuple[PinnedPull, ...]:
-        """Return the pull requests to merge, each fixed to its current head commit and base branch."""
+    def pin_pulls(
+        self,
+        state: State,
+        offers: Sequence[MergeTestOffer] = (),
+        *,
+        releases: Sequence[NamedRelease] = (),
+        wait_for_pins: bool = False,
+    ) -> tuple[PinnedPull, ...]:
+        """Return the pull requests to merge, each fixed to its current head commit and base branch.
+
+        Raises UserMistake if one of ``releases`` fits no pin.
+        """
         pinned_pulls = tuple(
             PinnedPull(
                 pull,
@@ -74,7 +87,8 @@ class MergeListing:
             )
             for pull, remote_pull in self.pulls.items()
         )
-        return tuple(mark_late_tests(pinned_pulls, state))
+        pinned_pulls = apply_named_releases(pinned_pulls, releases, state)
+        return plan_pins(mark_late_tests(pinned_pulls, state), state, wait_for_pins=wait_for_pins)
 
 
 async def fetch_merge_listing(

@@ -11,6 +11,7 @@ from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.judge import judge_merge
 from bot.features.merging.listing import MergeListing
+from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
 from bot.features.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
@@ -22,6 +23,7 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
@@ -101,7 +103,7 @@ def _imagine_request(
     request = MergeRequest(
         by=DASHBOARD_OPERATOR,
         at=max(audience.now or state.recorded_at, state.recorded_at),
-        pulls=waive_checks(pulls.values(), waivers.named),
+        pulls=waive_checks(plan_pins(pulls.values(), state), waivers.named),
         despite_checks=waivers.of_all,
         entry=Index(state.applied_index + 1),
     )
@@ -134,7 +136,8 @@ def _collect_facts_one_by_one(
 def _pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
     head = audience.state.head_commits.get(pull, "")
     may_update = is_open_same_repo_pull(pull, audience.state)
-    return PinnedPull(pull, head, "", may_update=may_update, dependents=tuple(sorted(dependents)))
+    pins = tuple(stand_in.pin for stand_in in list_stand_ins(pull, head, audience.state))
+    return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

@@ -203,7 +203,7 @@ def explain_note(
     """
     say = TEXTS[language]
     visible = [*filter(audience.can_see_item, note.items)]
-    if len(visible) < len(note.items) and (note.names or note.commit):
+    if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
         return say.hidden_reason()
     values = _NoteValues(
         pull=str(get_issue_ref(audience.state, pull)),

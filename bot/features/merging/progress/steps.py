@@ -12,6 +12,7 @@ from bot.vocabulary import Language, PinStage
 TEXTS = MessageTemplates(__file__)
 
 _TEST_CAUSES = (MergeCause.TEST_DUE, MergeCause.TEST_FAULT, MergeCause.TEST_FAILED, MergeCause.TEST_CONFLICT)
+_PIN_CAUSES = (MergeCause.PINS_FAILED, MergeCause.PINS_CHANGED)
 _CHECK_CAUSES = (
     MergeCause.CHECKS_FAILED,
     MergeCause.CHECKS_UNFINISHED,
@@ -106,6 +107,8 @@ class _StepFinder:
 
     def find_pin_state(self) -> MergeStepState | None:
         pinned = self._pinned
+        if self._cause in _PIN_CAUSES and pinned.stage is MergeStage.CHECKS_FAILED:
+            return MergeStepState.HELD
         if self._pin_stage is None:
             if any(result.moved_pins for result in get_pull_tests(pinned.pull, self._state).results):
                 return MergeStepState.PASSED

@@ -29,7 +29,7 @@ from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
-from bot.features.merging.named_releases import apply_named_releases
+from bot.features.merging.pin_choice import digest_findings
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import MergePrediction
@@ -62,6 +62,7 @@ from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
 from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, IssueRef, Language
@@ -103,6 +104,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         releases=arguments.releases,
         waived=waived,
         offers=arguments.offers,
+        wait_for_pins=arguments.wait_for_pins,
     )
 
 
@@ -151,6 +153,7 @@ def describe_merge(
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
     offers: Sequence[MergeTestOffer] = (),
+    wait_for_pins: bool = False,
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
 
@@ -179,15 +182,17 @@ def describe_merge(
         for held in (prediction.held if prediction else ())
         if held.is_notable
     }
+    pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
     to_merge = [
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             pins=str(announce_pins(pinned.pins, audience, language)),
+            trial=digest_findings(pinned, state),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
         )
-        for pinned in apply_named_releases(waive_checks(listing.pin_pulls(state, offers), waived), releases, state)
+        for pinned in waive_checks(pulls, waived)
     ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
@@ -245,11 +250,9 @@ async def request_merge(
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_caveats=False)
     listing = await fetch_merge_listing(item, audience, reads)
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
-    current = {
-        ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
-        for pinned in apply_named_releases(listing.pin_pulls(state, offers), arguments.releases, state)
-    }
-    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown)]:
+    listed = listing.pin_pulls(state, offers, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
+    current = {ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned for pinned in listed}
+    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, state)]:
         raise ListOutdated(changed)
     pulls = tuple(pinned for shown, pinned in current.items() if shown in arguments.pulls)
     if not pulls:
@@ -263,9 +266,11 @@ async def request_merge(
     await calls.submit_and_await_decision(MergeCalled(item, request))
 
 
-def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull) -> bool:
-    """Return whether the pull request is still listed, and no test has found a gap that its row did not name."""
+def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, state: State) -> bool:
+    """Return whether the pull request is still listed, and no test has found anything that its row did not name."""
     if pinned is None:
+        return False
+    if shown.trial is not None and digest_findings(pinned, state) not in ("", shown.trial):
         return False
     gap = pinned.test_plan.gap
     return gap is None or shown.gap is None or gap.keys <= {*shown.gap.split()}
