@@ -3,6 +3,8 @@
 import re
 from dataclasses import dataclass
 
+GIT_ONLY_HOST = "github.com."
+"""A spelling of github.com that package managers do not know, so that they leave its repositories to git."""
 _ADDRESS_PATTERN = re.compile(
     r"""(?: (?:git\+)? (?:https?|ssh|git):// (?:[\w.:%${}-]+@)? (?P<host>\w[\w.-]*(?::\d+)?) [/:]
           | [\w.-]+@ (?P<scp_host>\w[\w.-]*) : )

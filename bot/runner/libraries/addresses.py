@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from urllib.parse import urljoin, urlsplit
 
+from bot.toolchains.git_addresses import GIT_ONLY_HOST
 from bot.toolchains.toolchain import ProjectFiles
 
 _NAME = r"([\w-]{1,50}/[\w.-]{1,100})"
@@ -39,7 +40,7 @@ class GitHost:
             return set()
         relative = _RELATIVE_SUBMODULE_PATTERN.findall(files.texts.get(".gitmodules", ""))
         texts = (*files.texts.values(), *(urljoin(f"{clone_url}/", path) for path in relative))
-        shorthand = "|github:" if self.netloc == "github.com" else ""
+        shorthand = f"|github:|{re.escape(GIT_ONLY_HOST)}/" if self.netloc == "github.com" else ""
         pattern = re.compile(rf"(?:{re.escape(self.netloc)}[:/]{shorthand}){_NAME}", re.ASCII)
         return {name.removesuffix(".git") for text in texts for name in pattern.findall(text)}
 
@@ -59,6 +60,9 @@ class GitHost:
                 yield f"url.{direct}.insteadOf", spelling
             for name in sorted(similar):
                 yield f"url.{served.get(name, direct + name)}.insteadOf", spelling + name
+        if self.netloc == "github.com":
+            for name, address in sorted(served.items()):
+                yield f"url.{address}.insteadOf", f"https://{GIT_ONLY_HOST}/{name.lower()}"
         if served:
             yield "protocol.file.allow", "always"
 

@@ -1,48 +1,57 @@
 """The row of npm."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from functools import partial
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
-from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.checks import propose_node_commands
+from bot.toolchains.node.downloads import list_git_requirements, list_registries
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
+from bot.toolchains.node.moves import describe_conflict
 from bot.toolchains.node.npm_lock import (
-    build_graph,
+    LOCK_FILES,
+    find_lock_file,
     get_installed_name,
     get_specifier,
     is_lock_complete,
+    list_locked_packages,
     moves_only_in_lock,
     read_entries,
 )
+from bot.toolchains.node.npm_move import plan_npm_move
 from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
-    find_package_pin,
     list_declared,
     list_dependencies,
-    move_in_manifests,
     moves_only_in_manifest,
     parse_json,
     read_manifest,
     read_workspace_members,
 )
-from bot.toolchains.node.specifiers import is_range
+from bot.toolchains.node.pins import find_package_pins, find_passed_on_pins
 from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import (
+    Library,
+    Link,
+    LinkRequest,
+    MoveRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    ResolvedPackage,
+    Toolchain,
+)
 from bot.toolchains.unchecked import Table, as_table, get_text
 
-_LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")
-"""The lock files, of which npm reads the first that exists."""
 _FILES_OF_OTHER_TOOLS = (
     *("pnpm-lock.yaml", "pnpm-workspace.yaml"),
     *("yarn.lock", ".yarnrc.yml", "bun.lock", "bun.lockb"),
 )
 _INSTALL_VERBS = ("ci", "clean-install", "install", "i", "add", "update", "prune", "dedupe")
-_MOVE_OPTIONS = ("--ignore-scripts", "--prefer-online", "--no-audit", "--no-fund")
 
 
 class Npm(Toolchain):
@@ -50,8 +59,8 @@ class Npm(Toolchain):
 
     name = "npm"
     suite = NODE_SUITE
-    manifests = (MANIFEST, *_LOCK_FILES)
-    lock_files = _LOCK_FILES
+    manifests = (MANIFEST, *LOCK_FILES)
+    lock_files = LOCK_FILES
     installed_folders = ("node_modules", ".npm")
 
     def is_used(self, files: ProjectFiles) -> bool:
@@ -80,13 +89,12 @@ class Npm(Toolchain):
             and any(word in _INSTALL_VERBS for word in command)
         )
 
-    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        members = read_workspace_members(files)
-        # npm takes a member of the workspace for a range, without asking the registry.
-        local_names = {get_text(manifest, "name") for manifest in members.values()}
-        declared = [pair for pair in list_declared(files, members) if pair[0] not in local_names]
+    def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
         locked = [(name, specifier) for _, name, specifier in _list_locked(files)]
-        return find_package_pin(self.name, library, declared, locked)
+        return find_package_pins(self.name, library, _list_declared(files), locked)
+
+    def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
+        return find_passed_on_pins(self.name, files, folder, library)
 
     def plan_link(self, request: LinkRequest) -> Link:
         locked = _list_locked(request.files)
@@ -103,77 +111,55 @@ class Npm(Toolchain):
         link = plan_script_link(self, request, members, locked=specifiers, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
-                return replace(link, commands=refusal)
+                return replace(link, commands=build_refusal(refusal))
         return link
 
-    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        if refusal := _refuse_override(files, pin.package):
-            return PinMove(commands=refusal)
-        members = read_workspace_members(files)
-        edits = move_in_manifests(files, members, pin.package, target)
-        if not _has_lock(files):
-            return PinMove(edits, (("npm", "install", *_MOVE_OPTIONS, "--no-package-lock", "--dry-run"),))
-        options = (*_MOVE_OPTIONS, "--package-lock-only", *_list_format_options(files))
-        if is_commit_id(target):
-            # `npm install` would overlook a new commit on a host that it does not know.
-            # Without an edit, another package chooses the commit, and the project cannot move it.
-            return PinMove(edits, (("npm", "update", *options, pin.package),) if edits else ())
-        update_lock = ("npm", "install", *options)
-        dependents = [
-            member
-            for member, manifest in members.items()
-            if any(name == pin.package and is_range(text) for name, text in list_dependencies(manifest))
-        ]
-        paths = (MANIFEST, *(f"{member}/{MANIFEST}" for member in dependents))
-        workspaces = [f"--workspace={member}" for member in dependents]
-        exact = f"{pin.package}@{target}"
-        # npm locks a version that is not the newest only if it also writes that version into the manifests.
-        # So git keeps the manifests meanwhile, and the second run gives the lock file their ranges.
-        commands = (
-            ("git", "add", "--", *paths),
-            (*update_lock, "--save", "--save-exact", "--include-workspace-root", *workspaces, exact),
-            ("git", "checkout", "--", *paths),
-            update_lock,
-            ("npm", "ls", "--package-lock-only", exact),
-            # Without `resolved`, `npm ci` reads a short list of versions, which is cached apart.
-            ("npm", "cache", "add", "--prefer-online", exact),
-        )
-        return PinMove(edits, commands)
+    def plan_moves(self, request: MoveRequest) -> PinMove:
+        targets = {target.pin.package: target for target in request.targets}
+        refusals = {name: refusal for name in targets if (refusal := _refuse_override(request.files, name))}
+        targets = {name: target for name, target in targets.items() if name not in refusals}
+        conflict = describe_conflict(targets, _list_declared(request.files))
+        if conflict or not targets:
+            return PinMove(refusals=refusals, conflict=conflict)
+        options = tuple(list_move_options(self, request.setup))
+        return replace(plan_npm_move(request, targets, options), refusals=refusals)
 
-    def add_setup_options(self, command: Command, setup: Sequence[Command]) -> Command:
-        return (*command, *list_move_options(self, setup)) if command[0] == self.name else command
+    def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
+        if path.endswith(LOCK_FILES):
+            return list_locked_packages(parse_json(text))
+        return list_git_requirements(list_dependencies(parse_json(text)))
 
     def list_registries(self, files: ProjectFiles) -> set[str]:
-        return build_graph(read_entries(_read_lock(files))).registries
+        return list_registries(list_locked_packages(_read_lock(files)))
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return accepts_each_change(before, after, partial(_moves_only_in_file, packages))
 
 
 def _moves_only_in_file(packages: Collection[str], path: str, before: str, after: str) -> bool:
-    if path in _LOCK_FILES:
+    if path in LOCK_FILES:
         return moves_only_in_lock(parse_json(before), parse_json(after), packages)
     return f"/{path}".endswith(f"/{MANIFEST}") and moves_only_in_manifest(before, after, packages)
 
 
-def _refuse_override(files: ProjectFiles, package: str) -> tuple[Command, ...]:
+def _refuse_override(files: ProjectFiles, package: str) -> str:
     """Return a refusal if an override gives ``package`` a version of its own, since npm then installs no other."""
     for key, value in as_table(read_manifest(files).get("overrides")).items():
         specifier = value if isinstance(value, str) else get_text(as_table(value), ".")
         if f"{key}@".startswith(f"{package}@") and specifier and not specifier.startswith("$"):
-            return build_refusal(
+            return (
                 f"ecos cannot link or move {package}, since `overrides` in {MANIFEST} sets its version. "
                 f'Set the version among the dependencies, and write "${package}" as the override.'
             )
-    return ()
+    return ""
 
 
 def _has_lock(files: ProjectFiles) -> bool:
-    return any(name in files.texts for name in _LOCK_FILES)
+    return find_lock_file(files) is not None
 
 
 def _read_lock(files: ProjectFiles) -> Table:
-    return parse_json(next((files.texts[name] for name in _LOCK_FILES if name in files.texts), ""))
+    return parse_json(files.texts.get(find_lock_file(files) or "", ""))
 
 
 def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:
@@ -185,14 +171,8 @@ def _list_locked(files: ProjectFiles) -> list[tuple[str, str, str]]:
     ]
 
 
-def _list_format_options(files: ProjectFiles) -> list[str]:
-    """Return the options that keep the format of the lock file, whatever the user has configured."""
-    lock = _read_lock(files)
-    names_registry = any(
-        "resolved" in entry and is_range(get_specifier(location, entry))
-        for location, entry in read_entries(lock).items()
-    )
-    options = ["--package-lock", f"--omit-lockfile-registry-resolved={str(not names_registry).lower()}"]
-    if lock.get("lockfileVersion") == 1:
-        options.append("--lockfile-version=1")
-    return options
+def _list_declared(files: ProjectFiles) -> list[tuple[str, str]]:
+    members = read_workspace_members(files)
+    # npm takes a member of the workspace for a range, without asking the registry.
+    local_names = {get_text(manifest, "name") for manifest in members.values()}
+    return [pair for pair in list_declared(files, members) if pair[0] not in local_names]

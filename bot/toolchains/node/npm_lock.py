@@ -1,21 +1,25 @@
 """Reads ``package-lock.json``, and compares two versions of it."""
 
-import json
 import re
 from collections.abc import Collection, Mapping
 
-from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
+from bot.toolchains.node.downloads import add_digest, format_specifier, identify_download, is_from_git, rename_package
 from bot.toolchains.node.package_json import NAME_PATTERN, SECTIONS, list_dependencies, moves_only_specifiers
-from bot.toolchains.node.specifiers import VERSION_PATTERN, parse_git_specifier
+from bot.toolchains.node.specifiers import VERSION_PATTERN
+from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
 
-DEFAULT_REGISTRY = "registry "
-"""The source of an entry without ``resolved``, which comes from the registry that the user has configured."""
+LOCK_FILES = ("npm-shrinkwrap.json", "package-lock.json")
+"""The lock files, of which npm reads the first that exists."""
 _DESCRIPTIVE_KEYS = (
     *("dev", "devOptional", "optional", "peer", "extraneous"),
     *("license", "funding", "deprecated", "engines", "libc"),
 )
 """The keys that follow from the rest of the file, or that only some versions of npm write."""
+
+
+def find_lock_file(files: ProjectFiles) -> str | None:
+    return next((name for name in LOCK_FILES if name in files.texts), None)
 
 
 def read_entries(lock: Table) -> dict[str, Table]:
@@ -40,6 +44,18 @@ def _read_nested_entries(lock: Table) -> dict[str, Table]:
             entries[f"{prefix}node_modules/{name}"] = entry
             waiting.append((f"{prefix}node_modules/{name}/", nested))
     return entries
+
+
+def omit_entries(lock: Table, locations: Collection[str], prefix: str = "") -> Table:
+    """Return ``lock`` without the entries at ``locations``, in the format that npm reads."""
+    if "packages" in lock:
+        return {**lock, "packages": omit_keys(as_table(lock, "packages"), locations)}
+    nested = {
+        name: omit_entries(as_table(entry), locations, f"{location}/")
+        for name, entry in as_table(lock, "dependencies").items()
+        if (location := f"{prefix}node_modules/{name}") not in locations
+    }
+    return {**lock, "dependencies": nested}
 
 
 def get_installed_name(location: str) -> str:
@@ -85,7 +101,7 @@ def _excludes_major(specifier: str, version: str) -> bool:
 
 
 def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -> bool:
-    """Return whether two lock files differ only in what new versions of ``packages`` need."""
+    """Return whether two lock files differ only in the ranges of ``packages``, and in the listed packages."""
     # npm copies these from the manifest or the folder's name whenever it writes the file.
     copied = ("name", "version", "license", "engines")
     compared_below = ("packages", "dependencies", *copied)
@@ -103,7 +119,7 @@ def moves_only_in_lock(before: Table, after: Table, packages: Collection[str]) -
             )
             for folder in folders
         )
-        and changes_only_needed(build_graph(old), build_graph(new), packages)
+        and _select_links(old) == _select_links(new)
         # The format 2 repeats its entries for npm 6, which must not get other packages.
         and _list_downloads(_read_nested_entries(after))
         <= _list_downloads(_read_nested_entries(before)) | _list_downloads(new)
@@ -117,73 +133,31 @@ def _is_beside_entries(location: str, locations: Collection[str]) -> bool:
     return has_parent and "node_modules/" in location and bool(NAME_PATTERN.fullmatch(name))
 
 
-def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[LockedPackage, str]]:
+def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[ResolvedPackage, str]]:
     """Return each package with its hash."""
     return {(_identify(location, entry), get_text(entry, "integrity")) for location, entry in entries.items()}
 
 
-def build_graph(entries: Mapping[str, Table]) -> LockGraph:
-    packages = {location: _identify(location, entry) for location, entry in entries.items()}
-    sources = {package.source for package in packages.values()}
-    graph = LockGraph(registries={DEFAULT_REGISTRY})
-    graph.registries.update(source for source in sources if source.startswith(DEFAULT_REGISTRY))
-    for location, entry in entries.items():
-        dependencies = [
-            Dependency(name, packages[found], specifier)
-            for name, specifier in list_dependencies(entry)
-            if (found := _resolve(entries, location, name))
-        ]
-        content = omit_keys(entry, _DESCRIPTIVE_KEYS)
-        is_installed = bool(get_installed_name(location))
-        text = json.dumps(content, sort_keys=True) if is_installed else ""
-        graph.add(packages[location], text, dependencies)
-    return graph
+def _select_links(entries: Mapping[str, Table]) -> dict[str, object]:
+    return {location: entry.get("resolved") for location, entry in entries.items() if entry.get("link")}
 
 
-def _resolve(locations: Collection[str], dependent: str, name: str) -> str | None:
-    """Return the folder in which Node finds the package ``name`` from the folder ``dependent``."""
-    while True:
-        location = f"{dependent}/node_modules/{name}".removeprefix("/")
-        if location in locations:
-            return location
-        if not dependent:
-            return None
-        dependent = dependent.rpartition("/")[0]
+def list_locked_packages(lock: Table) -> set[ResolvedPackage]:
+    packages = set()
+    for location, entry in read_entries(lock).items():
+        if get_installed_name(location) and not entry.get("link"):
+            package = _identify(location, entry)
+            # npm checks no hash of a commit, and only some of its versions write one.
+            unchecked = ("integrity",) if is_from_git(package) else ()
+            packages.add(add_digest(package, omit_keys(entry, (*_DESCRIPTIVE_KEYS, "resolved", *unchecked))))
+    return packages
 
 
-def _identify(location: str, entry: Table) -> LockedPackage:
+def _identify(location: str, entry: Table) -> ResolvedPackage:
     name = get_installed_name(location)
-    if not name:
-        return LockedPackage(f"./{location}", "", "folder")
-    if entry.get("link"):
-        return LockedPackage(name, "", f"link {entry.get('resolved')}")
-    published_name = get_text(entry, "name") or name
-    package = identify_download(published_name, get_text(entry, "version"), get_text(entry, "resolved"))
-    # An alias installs another package of the registry under this name, so it is another source.
-    is_alias = published_name != name and package.source.startswith(DEFAULT_REGISTRY)
-    source = f"alias {published_name} {package.source}" if is_alias else package.source
-    return LockedPackage(name, package.version, source)
-
-
-def identify_download(name: str, version: str, address: str) -> LockedPackage:
-    """Return the package that is downloaded from ``address``, or from the user's registry if that is empty."""
-    if repository := parse_git_specifier(address):
-        return LockedPackage(name, address.partition("#")[2], f"git {repository}")
-    registry, _, file = address.partition(f"/{name}/")
-    is_in_registry = not address or (
-        address.startswith(("https://", "http://"))
-        and re.fullmatch(r"[\w@+./-]+", file)
-        and ".." not in file
-        and version in file
+    if not name or entry.get("link"):
+        return ResolvedPackage(name, "", "folder")
+    download = identify_download(
+        get_text(entry, "name") or name, get_text(entry, "version"), get_text(entry, "resolved")
     )
-    if is_in_registry and VERSION_PATTERN.fullmatch(version):
-        return LockedPackage(name, version, f"{DEFAULT_REGISTRY}{registry}")
-    return LockedPackage(name, version, f"other {address}")
-
-
-def format_specifier(package: LockedPackage) -> str:
-    """Return the specifier of exactly this package if it comes from a registry or from git, and else ``file:``."""
-    kind, _, place = package.source.partition(" ")
-    if kind == "git":
-        return f"git://{place}#{package.version}"
-    return package.version if package.source.startswith(DEFAULT_REGISTRY) else "file:"
+    return rename_package(download, name)

@@ -2,19 +2,13 @@
 
 import json
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
-from bot.toolchains.node.specifiers import (
-    is_moved_specifier,
-    is_range,
-    move_specifier,
-    parse_git_specifier,
-    read_pinned,
-)
-from bot.toolchains.toolchain import Library, Pin, ProjectFiles
+from bot.toolchains.node.allowed_builds import mask_allowed_versions
+from bot.toolchains.node.specifiers import is_moved_specifier
+from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
 from bot.toolchains.workspaces import list_members
-from bot.vocabulary import PinKind
 
 MANIFEST = "package.json"
 SECTIONS = ("dependencies", "devDependencies", "optionalDependencies", "peerDependencies")
@@ -28,6 +22,13 @@ def parse_json(text: str) -> Table:
         return as_table(json.loads(text.removeprefix("\ufeff")))
     except (ValueError, RecursionError):
         return {}
+
+
+def format_json(value: Table, *, like: str) -> str:
+    """Return ``value`` with the indentation and the line ends of the text ``like``."""
+    indent = re.search(r"^[ \t]+", like, re.MULTILINE)
+    text = json.dumps(value, indent=indent[0] if indent else 2, ensure_ascii=False) + "\n"
+    return text.replace("\n", "\r\n") if "\r\n" in like else text
 
 
 def read_manifest(files: ProjectFiles, path: str = MANIFEST) -> Table:
@@ -62,51 +63,31 @@ def list_declared(files: ProjectFiles, members: Mapping[str, Table]) -> list[tup
     return [dependency for manifest in manifests for dependency in list_dependencies(manifest)]
 
 
-def find_package_pin(
-    toolchain: str, library: Library, declared: Sequence[tuple[str, str]], locked: Sequence[tuple[str, str]]
-) -> Pin | None:
-    """Return the pin of ``library`` among the names and specifiers of the manifests, or else of the lock file."""
-    package = get_text(read_manifest(library.files), "name")
-    declared_names = {name for name, _ in declared}
-    transitive = [(name, specifier) for name, specifier in locked if name not in declared_names]
-    for name, specifier in (*declared, *transitive):
-        address = parse_git_specifier(specifier)
-        if address and address.repository == library.repository.lower():
-            kind = PinKind.COMMIT
-        elif name == package and is_range(specifier):
-            kind = PinKind.RELEASE
-        else:
-            continue
-        pinned = (read_pinned(text, kind) for other, text in (*locked, *declared) if other == name)
-        if NAME_PATTERN.fullmatch(name):
-            return Pin(toolchain, name, kind, next(filter(None, pinned), ""))
-    return None
-
-
-def move_in_manifests(files: ProjectFiles, members: Iterable[str], package: str, target: str) -> dict[str, str]:
-    """Return the new text of each manifest in which the specifier of ``package`` moves to ``target``."""
+def rewrite_manifests(
+    files: ProjectFiles, members: Iterable[str], rewrite: Callable[[str, str], str]
+) -> dict[str, str]:
+    """Return the new text of each manifest in which ``rewrite`` gives a name and a specifier another specifier."""
     edits = {}
     for path in (MANIFEST, *(f"{member}/{MANIFEST}" for member in members)):
-        if read_manifest(files, path):
-            text = _move_in_text(files.texts[path], package, target)
-            if text != files.texts[path]:
-                edits[path] = text
+        text = files.texts.get(path, "")
+        # Only the specifiers are replaced, so that the layout of the file stays.
+        for name, span in reversed(list_spans(text, SECTIONS)):
+            old = json.loads(text[span])
+            if isinstance(old, str) and (new := rewrite(name, old)) != old:
+                text = edits[path] = text[: span.start] + json.dumps(new) + text[span.stop :]
     return edits
 
 
-def _move_in_text(text: str, package: str, target: str) -> str:
-    """Replace only the specifiers of ``package``, so that the layout of the file stays."""
-    spans = [
-        span
-        for section, section_span in _iter_values(text, text.index("{"))
-        if section in SECTIONS and text[section_span.start] == "{"
-        for name, span in _iter_values(text, section_span.start)
-        if name == package and text[span.start] == '"'
+def list_spans(text: str, sections: Collection[str]) -> list[tuple[str, slice]]:
+    """List each key in ``sections`` of a manifest, with the place of its value."""
+    if not parse_json(text):
+        return []
+    return [
+        pair
+        for section, span in _iter_values(text, text.index("{"))
+        if section in sections and text[span.start] == "{"
+        for pair in _iter_values(text, span.start)
     ]
-    for span in reversed(spans):
-        moved = json.dumps(move_specifier(json.loads(text[span]), target))
-        text = text[: span.start] + moved + text[span.stop :]
-    return text
 
 
 def _iter_values(text: str, start: int) -> Iterator[tuple[str, slice]]:
@@ -145,5 +126,14 @@ def moves_only_in_section(before: object, after: object, packages: Collection[st
 
 def moves_only_in_manifest(before: str, after: str, packages: Collection[str]) -> bool:
     """Return whether two texts of a manifest are well-formed, and differ only in moved specifiers of ``packages``."""
-    old = parse_json(before)
-    return bool(old) and moves_only_specifiers(old, parse_json(after), packages)
+    old, new = (
+        {**manifest, "pnpm": mask_allowed_versions(as_table(manifest, "pnpm"), packages)}
+        for manifest in map(parse_json, (before, after))
+    )
+    return bool(parse_json(before)) and moves_only_specifiers(old, new, packages)
+
+
+def moves_only_in_groups(before: Mapping[str, Table], after: Mapping[str, Table], packages: Collection[str]) -> bool:
+    return before.keys() == after.keys() and all(
+        moves_only_in_section(before[group], after[group], packages) for group in before
+    )

@@ -1,0 +1,131 @@
+"""Reads and edits pnpm's settings, and compares two versions of ``pnpm-workspace.yaml``."""
+
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping
+
+import yaml
+
+from bot.toolchains.node.allowed_builds import BUILD_SETTINGS, mask_allowed_versions
+from bot.toolchains.node.package_json import MANIFEST, list_spans, moves_only_in_groups
+from bot.toolchains.node.specifiers import VERSION_PATTERN
+from bot.toolchains.toolchain import ProjectFiles
+from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
+
+SETTINGS_FILE = "pnpm-workspace.yaml"
+_YOUNG_RELEASES_KEY = "minimumReleaseAgeExclude"
+"""The setting in which pnpm 11 and later note a release of the last day. Without it, they refuse the lock file."""
+
+
+def read_settings(files: ProjectFiles) -> Table:
+    return parse_yaml(files.texts.get(SETTINGS_FILE, ""))
+
+
+def read_catalogs(settings: Table) -> dict[str, Table]:
+    """Return the catalogs of ``pnpm-workspace.yaml``, each of which has specifiers by the package's name."""
+    named = {name: as_table(catalog) for name, catalog in as_table(settings.get("catalogs")).items()}
+    return {"default": as_table(settings.get("catalog"))} | named
+
+
+def resolve_catalogs(files: ProjectFiles, declared: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
+    """Return these names and specifiers, with the specifiers that the catalogs give."""
+    catalogs = {f"catalog:{name}": catalog for name, catalog in read_catalogs(read_settings(files)).items()}
+    catalogs["catalog:"] = catalogs["catalog:default"]
+    return [(name, get_text(catalogs.get(specifier, {}), name) or specifier) for name, specifier in declared]
+
+
+def rewrite_catalogs(files: ProjectFiles, rewrite: Callable[[str, str], str]) -> dict[str, str]:
+    """Return the new text of the settings by its path, if ``rewrite`` changes a specifier in a catalog."""
+    text = files.texts.get(SETTINGS_FILE, "")
+    sections = _read_nodes(_compose(text))
+    values = {
+        node: rewrite(name, node.value)
+        for catalog in (sections.get("catalog"), *_read_nodes(sections.get("catalogs")).values())
+        for name, node in _read_nodes(catalog).items()
+        if isinstance(node, yaml.ScalarNode)
+    }
+    return _replace_values(text, values)
+
+
+def rewrite_allowed_builds(files: ProjectFiles, rewrite: Callable[[str], str]) -> dict[str, str]:
+    """Return the new text of each file in which ``rewrite`` changes the key of a package that may be built."""
+    text = files.texts.get(SETTINGS_FILE, "")
+    keys = [
+        entry[0] if isinstance(section, yaml.MappingNode) else entry
+        for name, section in _read_nodes(_compose(text)).items()
+        if name in BUILD_SETTINGS
+        for entry in section.value
+    ]
+    edits = _replace_values(text, {key: rewrite(key.value) for key in keys if isinstance(key, yaml.ScalarNode)})
+    manifest = files.texts.get(MANIFEST, "")
+    for name, span in reversed(list_spans(manifest, ("pnpm",))):
+        value = re.sub(r'"([^"]*)"', lambda key: f'"{rewrite(key[1])}"', manifest[span])
+        if name in BUILD_SETTINGS and value != manifest[span]:
+            manifest = edits[MANIFEST] = manifest[: span.start] + value + manifest[span.stop :]
+    return edits
+
+
+def add_overrides(text: str, overrides: Mapping[str, str]) -> str:
+    """Return the text of the settings with more overrides. Its layout stays, since a check may look at that."""
+    root = _compose(text)
+    if not isinstance(root, yaml.MappingNode):
+        # pnpm 9 refuses a file without this key.
+        return add_overrides("packages:\n  - .\n", overrides)
+    quote = "'" if text.count("'") > text.count('"') else '"'
+    lines = [f"{quote}{key}{quote}: {value}" for key, value in overrides.items()]
+    section = _read_nodes(root).get("overrides")
+    if section is None and not root.flow_style:
+        return "\n  ".join((f"{text.rstrip()}\noverrides:", *lines)) + "\n"
+    if isinstance(section, yaml.MappingNode) and not section.flow_style:
+        start = section.start_mark
+        return text[: start.index] + f"\n{' ' * start.column}".join((*lines, text[start.index :]))
+    try:
+        settings = as_table(yaml.safe_load(text))
+    except (yaml.YAMLError, ValueError):
+        return text
+    return yaml.safe_dump({**settings, "overrides": {**as_table(settings, "overrides"), **overrides}})
+
+
+def _compose(text: str) -> yaml.Node | None:
+    # Only the loader in Python counts positions in characters.
+    try:
+        return next(yaml.compose_all(text, yaml.BaseLoader)) if parse_yaml(text) else None
+    except yaml.YAMLError:
+        return None
+
+
+def _replace_values(text: str, values: Mapping[yaml.ScalarNode, str]) -> dict[str, str]:
+    new_text = text
+    for node in sorted(values, key=lambda scalar: -scalar.start_mark.index):
+        start = node.start_mark.index
+        end = node.end_mark.index
+        new_text = new_text[:start] + text[start:end].replace(node.value, values[node]) + new_text[end:]
+    return {SETTINGS_FILE: new_text} if new_text != text else {}
+
+
+def _read_nodes(node: yaml.Node | None) -> dict[str, yaml.Node]:
+    pairs = node.value if isinstance(node, yaml.MappingNode) else ()
+    return {key.value: value for key, value in pairs}
+
+
+def moves_only_in_settings(before: str, after: str, packages: Collection[str]) -> bool:
+    """Return whether two texts of ``pnpm-workspace.yaml`` differ only in versions of ``packages``."""
+    old = mask_allowed_versions(parse_yaml(before), packages)
+    new = mask_allowed_versions(parse_yaml(after), packages)
+    compared_below = ("catalog", "catalogs", _YOUNG_RELEASES_KEY)
+    return (
+        len(parse_documents(before)) == len(parse_documents(after)) == 1
+        and omit_keys(old, compared_below) == omit_keys(new, compared_below)
+        and _list_other_exemptions(old, packages) == _list_other_exemptions(new, packages)
+        and moves_only_in_groups(read_catalogs(old), read_catalogs(new), packages)
+    )
+
+
+def _list_other_exemptions(settings: Table, packages: Collection[str]) -> list[object]:
+    """Return the exemptions from the minimum age of releases, but for those of single versions of ``packages``."""
+
+    def is_of_packages(exemption: object) -> bool:
+        name, _, versions = str(exemption).rpartition("@")
+        return name in packages and all(map(VERSION_PATTERN.fullmatch, versions.split(" || ")))
+
+    value = settings.get(_YOUNG_RELEASES_KEY, [])
+    return [entry for entry in value if not is_of_packages(entry)] if isinstance(value, list) else [value]
