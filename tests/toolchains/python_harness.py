@@ -7,13 +7,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import pytest
+
 from bot.toolchains.project_command import Command
-from bot.toolchains.table import find_pin, get_toolchain, is_manifest
-from bot.toolchains.toolchain import Library, LinkRequest, ProjectFiles, StandIn
+from bot.toolchains.table import find_pins, get_toolchain, is_manifest
+from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, ProjectFiles, StandIn, locate_build
 from tests.toolchains.kits.kit import write_files
-from tests.toolchains.kits.python import PythonKit
+from tests.toolchains.kits.python import UNITTEST, PythonKit
+from tests.toolchains.kits.python_backend import write_wheel
+from tests.toolchains.kits.uv import APP_MANIFEST
 
 COMMIT = "c" * 40
+PRINT_VERSIONS = """\
+import importlib.metadata, sys
+print(*(importlib.metadata.version(f"acme-{name}") for name in sys.argv[1:]))
+"""
 
 
 def build_files(texts: Mapping[str, str]) -> ProjectFiles:
@@ -43,7 +51,7 @@ class Projects:
     kit: PythonKit
     folder: Path
     variables: Mapping[str, str] = field(default_factory=dict)
-    """The variables of the last link."""
+    """The variables of the last link or move."""
 
     @property
     def app(self) -> Path:
@@ -91,40 +99,81 @@ class Projects:
         stand_ins = []
         for name in siblings:
             library = Library(f"acme/{name}", read_files(self.folder / name))
-            stand_ins.append(StandIn(find_pin(files, library), library, self.folder / name, COMMIT))
+            stand_ins += (StandIn(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library))
         toolchain = get_toolchain(stand_ins[0].pin.toolchain)
         link = toolchain.plan_link(LinkRequest(self.app, files, setup, stand_ins))
         write_files(self.app, link.files)
         self.variables = link.variables
         self.check(*setup, *link.commands)
 
-    def move(self, target: str) -> subprocess.CompletedProcess[str]:
-        """Move the library's pin. If that succeeds, the row's guard must accept the change."""
-        self.variables = {}
+    def move(
+        self, target: str | None, *, tried_locks: Mapping[str, str] | None = None, **other_targets: str
+    ) -> subprocess.CompletedProcess[str]:
+        """Move the pins of the library, and of other siblings by their names. An empty target is a local build.
+
+        If a move without local builds succeeds, each pin must be at its target, and the row's guard must accept that.
+        """
         before = read_files(self.app)
-        library = Library("acme/numbers", read_files(self.library))
-        pin = find_pin(before, library)
-        toolchain = get_toolchain(pin.toolchain)
-        move = toolchain.plan_move(before, pin, target)
-        if move.refusal:
-            return subprocess.CompletedProcess((), 1, move.refusal)
-        write_files(self.app, move.edits)
+        targets = []
+        for name, goal in (other_targets if target is None else {"numbers": target, **other_targets}).items():
+            library = Library(f"acme/{name}", read_files(self.folder / name))
+            for pin in find_pins(before, library):
+                targets.append(MoveTarget(pin, library, goal, follows_branch=pin.ref in ("HEAD", "main")))
+                if not goal:
+                    (self.app / locate_build(pin.package)).mkdir(parents=True)
+                    write_wheel(self.folder / name / pin.folder, self.app / locate_build(pin.package))
+        toolchain = get_toolchain(targets[0].pin.toolchain)
+        move = toolchain.plan_moves(MoveRequest(self.app, before, self.kit.setup, targets, tried_locks or {}))
+        if obstacle := move.conflict or "".join(move.refusals.values()):
+            return subprocess.CompletedProcess((), 1, obstacle)
+        write_files(self.app, {**move.edits, **move.files})
+        self.variables = move.variables
         result = self.run(*move.commands)
-        if result.returncode == 0:
+        if result.returncode == 0 and all(item.target for item in targets):
             after = read_files(self.app)
-            assert find_pin(after, library).current == target
-            assert toolchain.moves_only_pins(before, after, [pin.package])
+            for item in targets:
+                if {pin.current for pin in find_pins(after, item.library)} != {item.target}:
+                    return subprocess.CompletedProcess((), 1, f"{item.pin.package} has not moved")
+            assert toolchain.moves_only_pins(before, after, [item.pin.package for item in targets])
         return result
+
+    def serve(self, name: str) -> str:
+        """Let git find the sibling ``name`` at an address, and return that."""
+        address = f"{self.kit.index_url}acme/{name}.git"
+        self.kit.environment["GIT_CONFIG_PARAMETERS"] += f" 'url.{(self.folder / name).as_uri()}.insteadOf={address}'"
+        return address
 
 
 def create_projects(kit: PythonKit, folder: Path) -> Projects:
     """Write and commit the kit's library and app. The library's address is served from its folder."""
     projects = Projects(kit, folder)
-    address = f"{kit.index_url}acme/numbers.git"
-    rewrite = f"'url.{projects.library.as_uri()}.insteadOf={address}' 'protocol.file.allow=always'"
-    kit.environment["GIT_CONFIG_PARAMETERS"] = rewrite
+    kit.environment["GIT_CONFIG_PARAMETERS"] = "'protocol.file.allow=always'"
+    address = projects.serve("numbers")
     kit.write_library(projects.library)
     kit.release(projects.library)
     kit.write_app(projects.app, address, projects.commit(projects.library))
     projects.commit(projects.app)
     return projects
+
+
+def with_kits(*kits):
+    """Run the test with each of ``kits``, all in the long suite."""
+    return pytest.mark.parametrize(
+        "projects", [pytest.param(kit, marks=pytest.mark.long) for kit in kits], indirect=True
+    )
+
+
+def read_versions(projects, *names):
+    python = projects.kit.test[0][: -len(UNITTEST)]
+    return projects.check((*python, "-c", PRINT_VERSIONS, *names)).splitlines()[-1].split()
+
+
+def require(projects, *requirements, more=""):
+    """Give the app these requirements instead of its own, and commit that."""
+    if (projects.app / "uv.lock").exists():
+        manifest = APP_MANIFEST.replace('["acme-numbers>=1.0"]', str([*requirements]))
+        write_files(projects.app, {"pyproject.toml": manifest + more})
+        projects.check(("uv", "lock"))
+    else:
+        write_files(projects.app, {"requirements.txt": "\n".join(requirements)})
+    projects.commit(projects.app)

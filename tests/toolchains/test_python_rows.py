@@ -7,11 +7,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.python.pip import Pip
-from bot.toolchains.python.requirements import raise_lower_bound
 from bot.toolchains.python.uv import Uv
-from bot.toolchains.table import find_pin
-from bot.toolchains.toolchain import Library, LinkRequest, Pin, StandIn
+from bot.toolchains.python.version_ranges import raise_lower_bound
+from bot.toolchains.table import find_pins
+from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, StandIn
 from bot.vocabulary import PinKind
 from tests.toolchains.python_harness import build_files
 
@@ -58,13 +59,20 @@ MOVES = [
     ),
     ("pyproject.toml", f'{SOURCES}]\nmy-lib = {{ git = "{ADDRESS}", «tag = "v1|rev = "{NEW}»" }}\n'),
     ("pyproject.toml", f'{SOURCES}]\n"my-lib" = {{«branch="x|rev="{NEW}»", git="{ADDRESS}"}}\n'),
-    ("pyproject.toml", f'{SOURCES}]\nmy-lib = [{{ git = "{ADDRESS}"«|, rev = "{NEW}"» }}]\n'),
-    ("pyproject.toml", f"{SOURCES}.my-lib]\r\ngit = '{ADDRESS}'«|\r\nrev = '{NEW}'» # ours\r\n"),
+    ("pyproject.toml", f'{SOURCES}]\nmy-lib = [{{ git = "{ADDRESS}"« |, rev = "{NEW}"»}}]\n'),
+    ("pyproject.toml", f"{SOURCES}.my-lib]\ngit = '{ADDRESS}' # ours«|\nrev = '{NEW}'»\n".replace("\n", "\r\n")),
     ("pyproject.toml", f'{SOURCES}]\nmy-lib.git = "{ADDRESS}"«|\nmy-lib.rev = "{NEW}"»\n'),
+    ("pyproject.toml", f"\ufeff{SOURCES}.my-lib]\n  «tag  = 'v1|rev  = '{NEW}»'  # ours\ngit = '{ADDRESS}'"),
+    ("pyproject.toml", '[project]\ndependencies = [ # a\n\t"my-lib>=«1|1.2»" , # b\n  # c\n "x"]\n'),
+    ("requirements.txt", "# why \\\nmy-lib \\\r\n  >=«1|1.2»\n"),
     ("setup.py", 'NEEDS = ["é", "my-lib>=«1|1.2»"]\nsetup(keywords=["my-lib"], install_requires=NEEDS)'),
     ("setup.cfg", "[metadata]\nkeywords =\n my-lib\n[options]\ninstall_requires =\n my-lib>=«1|1.2»\n"),
 ]
 """Manifests in which ``«before|after»`` marks what a move changes."""
+
+
+def plan_move(row, files, pin, target, **options):
+    return row.plan_moves(MoveRequest(PureWindowsPath(), files, (), [MoveTarget(pin, LIBRARY, target, **options)]))
 
 
 def split_versions(marked):
@@ -76,12 +84,12 @@ def split_versions(marked):
 def test_move_changes_only_the_pin_and_the_guard_accepts_nothing_more(path, marked):
     before, after = split_versions(marked)
     files = build_files({path: before})
-    pin = find_pin(files, LIBRARY)
+    pin = find_pins(files, LIBRARY)[0]
 
     def is_accepted(text):
         return Pip().moves_only_pins(files, build_files({path: text}), [pin.package])
 
-    assert Pip().plan_move(files, pin, NEW if NEW in after else "1.2").edits == {path: after}
+    assert plan_move(Pip(), files, pin, NEW if NEW in after else "1.2").edits == {path: after}
     assert is_accepted(after)
     assert not is_accepted(f"{after}\n# more")
     if NEW in after:
@@ -109,16 +117,16 @@ NEW_PYTHON = "; python_version >= '3.9'"
 def test_move_that_a_range_or_marker_forbids_is_refused_with_advice(row, requirements, advice):
     files = build_files({"pyproject.toml": f"[project]\ndependencies = {requirements}"})
 
-    move = row.plan_move(files, Pin(row.name, "my-lib", PinKind.RELEASE), "2.1.0")
+    move = plan_move(row, files, Pin(row.name, "my-lib", PinKind.RELEASE), "2.1.0")
 
-    assert advice in move.refusal
+    assert advice in (move.refusals["my-lib"] if "environments" in advice else move.conflict)
     assert (move.edits, move.commands) == ({}, ())
 
 
 def test_move_of_a_requirement_with_hashes_is_refused():
     files = build_files({"requirements.txt": "my-lib==1.0 \\\n    --hash=sha256:00"})
 
-    assert "has hashes" in Pip().plan_move(files, find_pin(files, LIBRARY), "1.2").refusal
+    assert "has hashes" in plan_move(Pip(), files, find_pins(files, LIBRARY)[0], "1.2").refusals["my-lib"]
 
 
 def test_guard_refuses_one_version_for_environments_that_had_their_own():
@@ -168,7 +176,7 @@ def test_nothing_is_proposed_that_would_leave_out_needed_packages(texts, is_prop
     ],
 )
 def test_folder_fork_or_other_project_is_no_pin(texts):
-    assert find_pin(build_files(texts), LIBRARY) is None
+    assert find_pins(build_files(texts), LIBRARY) == []
 
 
 @pytest.mark.parametrize(
@@ -185,7 +193,7 @@ def test_folder_fork_or_other_project_is_no_pin(texts):
 )
 def test_link_runs_with_the_python_of_the_setup(install, python, needs_variable):
     files = build_files({"requirements.txt": "my-lib"})
-    stand_in = StandIn(find_pin(files, LIBRARY), LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
+    stand_in = StandIn(find_pins(files, LIBRARY)[0], LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
     setup = [tuple(install.split()), ("make", "assets")]
 
     link = Pip().plan_link(LinkRequest(PureWindowsPath("D:/trees/app"), files, setup, [stand_in]))
@@ -231,9 +239,14 @@ NEW_LOCK = format_lock(
 )
 
 
-def is_lock_accepted(after, before=OLD_LOCK):
-    versions = (build_files({"uv.lock": text}) for text in (before, after))
-    return Uv().moves_only_pins(*versions, ["my-lib"])
+def is_lock_accepted(after, before=OLD_LOCK, tried=NEW_LOCK):
+    """Judge as the guard does, which lets only the version and the hashes of the library differ from the trial."""
+    old, new, shown = (build_files({"uv.lock": text}) for text in (before, after, tried))
+    made, announced = (
+        {change.source if change.package == "my-lib" else change for change in list_package_changes(old, files)}
+        for files in (new, shown)
+    )
+    return Uv().moves_only_pins(old, new, ["my-lib"]) and made <= announced
 
 
 @pytest.mark.parametrize(
@@ -244,7 +257,9 @@ def is_lock_accepted(after, before=OLD_LOCK):
         ('{ editable = "." }', '{ editable = "." }\ndefault-groups = ["tests"]'),
         ('{ name = "other" }', '{ name = "other", marker = "os_name == \'nt\'" }'),
         ('other5" }', 'other5", upload-time = "2026-01-01T00:00:00Z" }'),
-        ('other5" }', 'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }'),
+        ('version = "0.1"', 'version = "0.2"'),
+        ('">=5"', '">=4"'),
+        (">=3.11", ">=3.12"),
     ],
 )
 def test_guard_accepts_needed_lock_entries_and_what_another_uv_rewrites(old, new):
@@ -264,9 +279,9 @@ SPOILED = {
     "the registry": ('1.2"\nsource = { registry = "https://', '1.2"\nsource = { registry = "https://x.'),
     "a new git source": ('"7"\nsource = { registry', '"7"\nsource = { git'),
     "a new folder": ('"7"\nsource = { registry', '"7"\nsource = { directory'),
-    "a dependency of the app": ('{ name = "other" }', '{ name = "other" }, { name = "added" }'),
-    "another range": ('">=5"', '">=4"'),
-    "the Python": (">=3.11", ">=3.12"),
+    "a folder of the app": ('editable = "."', 'editable = "../app"'),
+    "a second source": ('"7"\nsource = { registry', '"7"\nsource = { registry = "https://example.test/simple", url'),
+    "a constraint for builds": ('">=3.11"', '">=3.11"\nmanifest.build-constraints = [{ name = "x", url = "y" }]'),
     "the syntax": ("[package.metadata]", "[package.metadata"),
 }
 
@@ -277,8 +292,91 @@ def test_guard_refuses_a_lock_file_that_changes_more(what):
     assert not is_lock_accepted(NEW_LOCK.replace(*SPOILED[what]))
 
 
-def test_guard_refuses_a_newer_dependency_of_a_library_that_has_not_moved():
-    assert not is_lock_accepted(OLD_LOCK.replace(format_entry("raised", "1"), format_entry("raised", "2")))
+@pytest.mark.parametrize("what", ["a hash", "a replaced wheel", "a wheel of another package", "a new git source"])
+def test_guard_refuses_what_a_review_cannot_show_even_if_the_trial_had_it(what):
+    lock = NEW_LOCK.replace(*SPOILED[what])
+
+    assert not is_lock_accepted(lock, tried=lock)
+
+
+def test_guard_accepts_another_wheel_only_if_the_trial_had_it():
+    lock = NEW_LOCK.replace('other5" }', 'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }')
+
+    assert is_lock_accepted(lock, tried=lock)
+    assert not is_lock_accepted(lock)
+
+
+HEADER = "# This file was autogenerated by uv via the following command:\n#    uv export"
+EXPORT = f"{HEADER}\n-e .\nmy-lib==1.0 \\\n    --hash=sha256:00\n    # via app\n"
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        *("--index-url https://x.test", "-e ../x", "x", "x>=1", "x @ https://x.test/x.whl", "x==1 --config-settings=a"),
+        *("# a\f-e ../x", "# a \\\n-e ../x", "x==1 # a \\\n-e ../x", f"x @ git+https://${{KEY}}@x.test/a/b@{NEW}"),
+    ],
+)
+def test_guard_accepts_only_listed_packages_in_an_exported_file(line):
+    old, listed, other = (
+        build_files({"requirements.txt": EXPORT + more}) for more in ("", "x==1 ; os_name == 'nt'", line)
+    )
+
+    assert Uv().moves_only_pins(old, listed, ["my-lib"])
+    assert [(change.package, change.version) for change in list_package_changes(old, listed)] == [("x", "1")]
+    assert not Uv().moves_only_pins(old, other, ["my-lib"])
+
+
+@pytest.mark.parametrize(
+    ("arguments", "is_renewed"),
+    [
+        ("", True),
+        (r" --locked --format requirements-txt --extra=a -o .\requirements.txt", True),
+        (" -o other.txt", False),
+        (" --python ./program", False),
+        (" --extra --directory", False),
+        (" && make", False),
+    ],
+)
+def test_exported_file_is_renewed_only_with_known_options(arguments, is_renewed):
+    files = build_files({"pyproject.toml": "", "uv.lock": OLD_LOCK, "requirements.txt": f"{HEADER}{arguments}\n"})
+
+    move = plan_move(Uv(), files, find_pins(files, LIBRARY)[0], "1.2")
+
+    assert any("export" in command for command in move.commands) == is_renewed
+
+
+def test_pins_have_their_ref_folder_and_lower_bound():
+    folders = {"a": "parts/a", "b": "parts/b", "c": "tests/c"}
+    texts = {f"{folder}/pyproject.toml": f'project.name = "{name}"' for name, folder in folders.items()}
+    files = build_files({"requirements.txt": f"git+{ADDRESS}#subdirectory=./parts/a/\nb>=1.4,<2\nc\n"})
+
+    assert find_pins(files, Library("acme/lib", build_files(texts))) == [
+        Pin("pip", "a", PinKind.COMMIT, ref="HEAD", folder="parts/a"),
+        Pin("pip", "b", PinKind.RELEASE, "1.4", folder="parts/b"),
+    ]
+
+
+@pytest.mark.parametrize("row", [Uv(), Pip()], ids=["uv", "pip"])
+@pytest.mark.parametrize(("key", "refs"), [("project.dependencies", ["v1"]), ("dependency-groups.dev", [])])
+def test_package_passes_on_no_development_dependency(row, key, refs):
+    text = f'{key} = ["my-lib"]\ntool.uv.sources.my-lib = {{ git = "{ADDRESS}", tag = "v1" }}'
+
+    assert [pin.ref for pin in row.find_required_pins(build_files({"a/pyproject.toml": text}), "a", LIBRARY)] == refs
+
+
+def test_requirement_that_follows_a_branch_stays_and_is_fetched_with_git():
+    files = build_files({"requirements.txt": f"my-lib @ git+{ADDRESS}@main"})
+
+    move = plan_move(Pip(), files, find_pins(files, LIBRARY)[0], NEW, follows_branch=True)
+
+    assert (move.edits, move.commands, move.variables) == ({}, (), {"UV_NO_GITHUB_FAST_PATH": "1"})
+
+
+def test_source_of_a_git_requirement_has_no_password():
+    (package,) = Pip().list_packages("requirements.txt", "my-lib @ git+https://ada:secret@example.test/acme/lib.git@v1")
+
+    assert (package.version, package.source) == ("v1", "https://example.test/acme/lib")
 
 
 def test_guard_accepts_a_locked_commit_only_from_the_same_repository():
@@ -286,9 +384,9 @@ def test_guard_accepts_a_locked_commit_only_from_the_same_repository():
     before = format_lock("1", entry.format(f"{ADDRESS}?tag=v1#{OLD}"))
     after = format_lock("1", entry.format(f"{ADDRESS}?rev={NEW}#{NEW}"))
 
-    assert is_lock_accepted(after, before)
-    assert not is_lock_accepted(after.replace("acme/", "other/"), before)
-    assert not is_lock_accepted(after.replace("?rev", "?subdirectory=x&rev"), before)
+    assert is_lock_accepted(after, before, after)
+    assert not is_lock_accepted(after.replace("acme/", "other/"), before, after)
+    assert not is_lock_accepted(after.replace("?rev", "?subdirectory=x&rev"), before, after)
 
 
 @pytest.mark.parametrize("row", [Uv(), Pip()], ids=["uv", "pip"])
@@ -315,7 +413,10 @@ def test_damaged_file_raises_nothing(manifest, position, length, insertion):
     for row in (Uv(), Pip()):
         row.propose_commands(files, lambda _: True)
         row.moves_only_pins(build_files(whole), files, ["my-lib"])
-        if pin := row.find_pin(files, LIBRARY):
-            row.plan_move(files, pin, NEW if pin.kind is PinKind.COMMIT else "1.2")
+        row.list_packages(path, files.texts[path])
+        row.find_required_pins(files, "", LIBRARY)
+        for pin in row.find_pins(files, LIBRARY):
+            plan_move(row, files, pin, "")
+            plan_move(row, files, pin, NEW if pin.kind is PinKind.COMMIT else "1.2")
             stand_in = StandIn(pin, Library("acme/lib", files), PureWindowsPath("lib"), NEW)
             row.plan_link(LinkRequest(PureWindowsPath("app"), files, (), [stand_in]))

@@ -9,41 +9,14 @@ from bot.vocabulary import PinKind
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.pip import VENV_PYTHON, PipGitKit, PipKit
 from tests.toolchains.kits.python import UNITTEST, format_library_manifest, write_package
-from tests.toolchains.kits.uv import APP_MANIFEST, UvGitKit, UvKit
-from tests.toolchains.python_harness import create_projects
-
-long = pytest.mark.long
-PRINT_VERSIONS = """\
-import importlib.metadata, sys
-print(*(importlib.metadata.version(f"acme-{name}") for name in sys.argv[1:]))
-"""
+from tests.toolchains.kits.uv import UvGitKit, UvKit
+from tests.toolchains.python_harness import create_projects, read_versions, require, with_kits
 
 
 @pytest.fixture
 def projects(request, tmp_path):
     with getattr(request, "param", UvKit)(tmp_path / "kit") as kit:
         yield create_projects(kit, tmp_path / "à faire")
-
-
-def with_kits(*kits):
-    """Run the test with each of ``kits``, all in the long suite."""
-    return pytest.mark.parametrize("projects", [pytest.param(kit, marks=long) for kit in kits], indirect=True)
-
-
-def read_versions(projects, *names):
-    python = projects.kit.test[0][: -len(UNITTEST)]
-    return projects.check((*python, "-c", PRINT_VERSIONS, *names)).splitlines()[-1].split()
-
-
-def require(projects, *requirements, more=""):
-    """Give the app these requirements instead of its own, and commit that."""
-    if isinstance(projects.kit, UvKit):
-        manifest = APP_MANIFEST.replace('["acme-numbers>=1.0"]', str([*requirements]))
-        write_files(projects.app, {"pyproject.toml": manifest + more})
-        projects.check(("uv", "lock"))
-    else:
-        write_files(projects.app, {"requirements.txt": "\n".join(requirements)})
-    projects.commit(projects.app)
 
 
 @with_kits(UvKit, UvGitKit, PipKit, PipGitKit)
@@ -170,8 +143,6 @@ def test_library_that_only_the_lock_file_names_is_linked_and_moved(projects):
     write_files(projects.app, kit.app_change)
     commit = projects.commit(projects.library)
     kit.release(projects.library)
-    write_files(projects.library, {"later.txt": ""})
-    projects.commit(projects.library)
 
     projects.link(kit.setup)
     projects.check(*kit.test)
@@ -188,8 +159,7 @@ def test_link_takes_a_new_dependency_from_the_git_source_of_the_library(projects
     base = projects.folder / "base"
     write_package(base, "acme-base", "0.5")
     projects.commit(base)
-    address = f"{projects.kit.index_url}acme/base.git"
-    projects.kit.environment["GIT_CONFIG_PARAMETERS"] += f" 'url.{base.as_uri()}.insteadOf={address}'"
+    address = projects.serve("base")
     manifest = format_library_manifest("1.1.0", ["acme-base"])
     manifest += f'[tool.uv.sources]\nacme-base = {{ git = "{address}" }}\n'
     write_files(projects.library, {"pyproject.toml": manifest})
@@ -200,11 +170,11 @@ def test_link_takes_a_new_dependency_from_the_git_source_of_the_library(projects
 
 
 @with_kits(UvGitKit)
-def test_move_fails_if_another_package_pins_the_old_commit(projects):
+def test_pin_stays_if_another_package_pins_the_old_commit(projects):
     old_commit = projects.kit.run(projects.library, "git", "rev-parse", "HEAD").strip()
     requirement = f"acme-numbers @ git+{projects.kit.index_url}acme/numbers.git@{old_commit}"
     write_package(projects.app / "middle", "acme-middle", "1.0", dependencies=[requirement])
     require(projects, "acme-middle", more='[tool.uv.sources]\nacme-middle = { path = "middle" }\n')
     write_files(projects.library, projects.kit.library_change)
 
-    assert "conflicting URLs" in projects.move(projects.commit(projects.library)).stdout
+    assert "has not moved" in projects.move(projects.commit(projects.library)).stdout

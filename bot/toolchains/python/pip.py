@@ -2,13 +2,14 @@
 
 import re
 from collections.abc import Callable, Collection, Sequence
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
+from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
-from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
 from bot.toolchains.project_folders import is_inside
 from bot.toolchains.python.checks import (
@@ -18,8 +19,27 @@ from bot.toolchains.python.checks import (
     list_python_checks,
     list_test_packages,
 )
+from bot.toolchains.python.exports import (
+    changes_only_required_packages,
+    list_exports,
+    list_required_packages,
+    merge_versions,
+)
 from bot.toolchains.python.installable import is_installable
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.moves import (
+    UV_PYTHON,
+    add_builds,
+    add_export,
+    list_resolver_options,
+    list_upgrade_options,
+    plan_edits,
+)
+from bot.toolchains.python.pins import (
+    find_requirement_pins,
+    list_passed_requirements,
+    select_manifests,
+)
 from bot.toolchains.python.pytest_command import (
     PYTEST_SETTINGS_FILES,
     has_python_tests,
@@ -28,22 +48,26 @@ from bot.toolchains.python.pytest_command import (
 )
 from bot.toolchains.python.requirements import (
     Requirement,
-    changes_only_requirements,
-    explain_refused_move,
     get_exact_version,
     get_program_name,
-    get_repository,
     is_project_manifest,
     list_requirements,
-    move_requirements,
     normalize_name,
     parse_requirement,
-    read_package_name,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import (
+    Library,
+    Link,
+    LinkRequest,
+    MoveRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    ResolvedPackage,
+    Toolchain,
+)
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
-from bot.vocabulary import PinKind
 
 _PYTHON_PROGRAMS = ("python3", "python", "py")
 """The names under which Python may be installed."""
@@ -69,7 +93,7 @@ class Pip(Toolchain):
         uses_uv = has_program("uv")
         if uses_uv:
             create: Command = ("uv", "venv", "--allow-existing")
-            python = ("uv", "run", "--no-project", "python")
+            python = UV_PYTHON
             install = ("uv", "pip", "install")
         elif program := next(filter(has_program, _PYTHON_PROGRAMS), None):
             create = (program, "-m", "venv", ".venv")
@@ -99,24 +123,15 @@ class Pip(Toolchain):
         is_pip = re.fullmatch(r"pip[\d.]*", get_program_name(command)) or "pip" in command
         return bool(is_pip) and not {"install", "sync"}.isdisjoint(command)
 
-    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
+    def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
         if any(name in files.names for name in _OTHER_LOCK_FILES):
-            return None
-        name = read_package_name(library.files.texts)
-        if not name or name == read_package_name(files.texts):
-            return None
+            return []
         requirements = [item for items in _read_requirements(files).values() for item in items]
-        for item in requirements:
-            is_library = get_repository(item.address) == library.repository.casefold()
-            if is_library and not item.is_in_subfolder and item.package:
-                commit = item.wanted if is_commit_id(item.wanted) else ""
-                return Pin(self.name, item.package, PinKind.COMMIT, commit)
-        named = [item for item in requirements if item.name == name]
-        sources = as_table(_parse_pyproject(files), "tool", "uv", "sources")
-        if not named or any(item.address for item in named) or name in map(normalize_name, sources):
-            return None
-        version = next(filter(None, map(get_exact_version, named)), "")
-        return Pin(self.name, name, PinKind.RELEASE, version)
+        return find_requirement_pins(self.name, requirements, files.texts, library)
+
+    def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
+        requirements = list_passed_requirements(files, folder)
+        return find_requirement_pins(self.name, requirements, select_manifests(files, folder), library)
 
     def plan_link(self, request: LinkRequest) -> Link:
         manifests = _read_requirements(request.files)
@@ -130,26 +145,36 @@ class Pip(Toolchain):
             install_commands=install_commands,
         )
 
-    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        manifests = {path: files.texts[path] for path in _read_requirements(files)}
-        if refusal := explain_refused_move(manifests, pin.package, target):
-            return PinMove(refusal=refusal)
-        edits = {
-            path: moved
-            for path, text in manifests.items()
-            if (moved := move_requirements(path, text, pin.package, target)) != text
-        }
-        if hashed := [path for path, text in edits.items() if "--hash" in text]:
-            return PinMove(
-                refusal=f"{hashed[0]} has hashes, which ecos cannot renew. "
-                f"Move {pin.package} to {target} yourself, or give the profile a `pin`."
-            )
-        return PinMove(edits)
+    def plan_moves(self, request: MoveRequest) -> PinMove:
+        texts = {path: text for path, text in sorted(request.files.texts.items()) if is_project_manifest(path)}
+        python = _find_base_python(request.setup)
+        exports = list_exports(texts, "pip compile") if python == UV_PYTHON else []
+        compiled = {export.path for export in exports}
+        move = plan_edits({path: text for path, text in texts.items() if path not in compiled}, request.targets)
+        targets = [target for target in request.targets if target.pin.package not in move.refusals]
+        if move.conflict or not targets:
+            return move
+        move = add_builds(move, targets, python, uses_pip=True)
+        options = list_resolver_options(filter(self.is_install_command, request.setup))
+        command = ("uv", "pip", "compile", "--refresh", *options, *list_upgrade_options(targets))
+        for export in exports:
+            preferred = merge_versions(texts[export.path], request.tried_locks.get(export.path, ""))
+            move = add_export(move, export, command, preferred)
+        return move
+
+    def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
+        return list_required_packages(path, text)
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
-        return before.texts.keys() == after.texts.keys() and all(
-            changes_only_requirements(path, text, after.texts[path], packages) for path, text in before.texts.items()
-        )
+        return accepts_each_change(before, after, partial(changes_only_required_packages, packages=packages))
+
+
+def _find_base_python(setup: Sequence[Command]) -> Command:
+    """Return a command that starts Python before the set-up has made an environment."""
+    if "uv" in map(get_program_name, setup):
+        return UV_PYTHON
+    programs = (command[0] for command in setup if re.fullmatch(r"py(thon)?[\d.]*", get_program_name(command)))
+    return (next((name for name in programs if Path(name).is_absolute() or Path(name).name == name), _USUAL_PYTHON),)
 
 
 def _parse_pyproject(files: ProjectFiles) -> object:

@@ -1,39 +1,54 @@
 """The row for Python projects that have a ``uv.lock``."""
 
 import posixpath
-from collections.abc import Callable, Collection, Iterable, Iterator
-from dataclasses import replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
+from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.checks import list_linters, list_python_checks, list_test_packages
+from bot.toolchains.python.exports import changes_only_required_packages, list_required_packages
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.moves import (
+    GIT_VARIABLES,
+)
+from bot.toolchains.python.pins import (
+    find_released_packages,
+    find_requirement_pins,
+    is_from_library,
+    list_passed_requirements,
+    select_manifests,
+)
 from bot.toolchains.python.requirements import (
     Requirement,
-    changes_only_requirements,
-    explain_refused_move,
     get_program_name,
-    get_repository,
     list_requirements,
-    move_requirements,
     normalize_name,
     parse_version,
-    read_package_name,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_pins, read_locked_packages
-from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, PinMove, ProjectFiles, Toolchain
+from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_packages, read_locked_packages
+from bot.toolchains.python.uv_moves import plan_uv_moves, select_workspace_manifests
+from bot.toolchains.toolchain import (
+    Library,
+    Link,
+    LinkRequest,
+    MoveRequest,
+    Pin,
+    PinMove,
+    ProjectFiles,
+    ResolvedPackage,
+    Toolchain,
+)
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 from bot.vocabulary import PinKind
-
-_PROJECT_SOURCE_KINDS = ("editable", "virtual")
 
 
 class Uv(Toolchain):
     name = "uv"
     suite = PYTHON_SUITE
-    manifests = ("pyproject.toml", "uv.lock", "uv.toml")
+    manifests = ("pyproject.toml", "uv.lock", "uv.toml", "*requirements*.txt", "*constraints*.txt")
     lock_files = ("uv.lock",)
     installed_folders = (".venv",)
 
@@ -45,7 +60,7 @@ class Uv(Toolchain):
             return None
         packages = _read_lock(files)
         project = next((package for package in packages if package.source == "."), None)
-        sources = (package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS)
+        sources = (package.source for package in packages if package.is_own)
         has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > (project is not None)
         members = tuple(source for source in sources if source != ".") if has_members else ()
         pytest_options = _find_install_options(files, project, "pytest")
@@ -73,20 +88,27 @@ class Uv(Toolchain):
     def is_install_command(self, command: Command) -> bool:
         return get_program_name(command) == "uv" and not {"sync", "install"}.isdisjoint(command)
 
-    def find_pin(self, files: ProjectFiles, library: Library) -> Pin | None:
-        name = read_package_name(library.files.texts)
-        repository = library.repository.casefold()
+    def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
         packages = _read_lock(files)
+        pins = {}
+        for name, folder in find_released_packages(library.files).items():
+            versions = (item.version for item in packages if item.name == name and item.source_kind == "registry")
+            if lowest := min(filter(None, map(parse_version, versions)), default=None):
+                pins[name] = Pin(self.name, name, PinKind.RELEASE, str(lowest), folder=folder)
+        manifests = select_workspace_manifests(files, packages)
+        declared = [item for path, text in manifests.items() for item in list_requirements(path, text) if item.address]
         for package in packages:
-            if is_commit_id(package.commit) and get_repository(package.origin[1]) == repository:
-                return Pin(self.name, package.name, PinKind.COMMIT, package.commit)
-        versions = [
-            parse_version(package.version)
-            for package in packages
-            if package.name == name and package.source_kind == "registry"
-        ]
-        lowest = min(filter(None, versions), default=None)
-        return None if lowest is None else Pin(self.name, name, PinKind.RELEASE, str(lowest))
+            if is_commit_id(package.commit) and is_from_library(locked := package.git_requirement, library):
+                # If several packages ask for one commit, the lock file has the words of any of them.
+                ref = next((item for item in declared if item.name == package.name), locked).wanted or "HEAD"
+                pins[package.name] = Pin(
+                    self.name, package.name, PinKind.COMMIT, package.commit, ref=ref, folder=locked.folder
+                )
+        return [pins[name] for name in sorted(pins)]
+
+    def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
+        requirements = list_passed_requirements(files, folder)
+        return find_requirement_pins(self.name, requirements, select_manifests(files, folder), library)
 
     def plan_link(self, request: LinkRequest) -> Link:
         packages = _read_lock(request.files)
@@ -100,42 +122,24 @@ class Uv(Toolchain):
             install_commands=filter(self.is_install_command, request.setup),
         )
 
-    def plan_move(self, files: ProjectFiles, pin: Pin, target: str) -> PinMove:
-        packages = _read_lock(files)
-        folders = {package.source for package in packages if package.source_kind in _PROJECT_SOURCE_KINDS}
-        paths = (posixpath.normpath(f"{folder}/pyproject.toml") for folder in {".", *folders})
-        manifests = {path: files.texts.get(path, "") for path in sorted(paths)}
-        if refusal := explain_refused_move(manifests, pin.package, target):
-            return PinMove(refusal=refusal)
-        edits = {}
-        for path, text in manifests.items():
-            if (moved := move_requirements(path, text, pin.package, target)) != text:
-                edits[path] = moved
-        # Only what each set-up builds anyway may be built to learn its dependencies.
-        buildable = sorted({package.name for package in packages if "wheels" not in package.entry})
-        command = (*("uv", "lock", "--refresh", "--no-build"), *(f"--no-binary-package={name}" for name in buildable))
-        if pin.kind is PinKind.RELEASE:
-            return PinMove(edits, ((*command, "--upgrade-package", f"{pin.package}=={target}"),))
-        if edits:
-            return PinMove(edits, (command,))
-        # Only another package names the repository. If it follows a branch, uv keeps the commit of the lock file.
-        locked = next(package for package in packages if package.name == pin.package)
-        if locked.follows_branch:
-            moved_source = locked.source.replace(f"#{locked.commit}", f"#{target}")
-            lock = files.texts["uv.lock"].replace(locked.source, moved_source)
-            return PinMove({"uv.lock": lock}, (command,))
-        # That package must move its own pin first, which uv explains.
-        requirement = f"{pin.package} @ git+{locked.origin[1]}@{target}"
-        return PinMove(commands=((*command, "--upgrade-package", requirement),))
+    def plan_moves(self, request: MoveRequest) -> PinMove:
+        return plan_uv_moves(request, filter(self.is_install_command, request.setup))
+
+    def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
+        if posixpath.basename(path) == "uv.lock":
+            return {package.describe() for package in read_locked_packages(text) if not package.is_own}
+        return list_required_packages(path, text)
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
-        return before.texts.keys() == after.texts.keys() and all(
-            changes_only_locked_pins(text, after.texts[path], packages)
-            if path == "uv.lock"
-            else changes_only_requirements(path, text, after.texts[path], packages)
-            for path, text in before.texts.items()
-            if text != after.texts[path]
-        )
+        def accepts(path: str, old: str, new: str) -> bool:
+            if path == "uv.lock":
+                return changes_only_locked_packages(old, new)
+            return changes_only_required_packages(path, old, new, packages)
+
+        return accepts_each_change(before, after, accepts)
+
+    def build_git_variables(self, private_addresses: Sequence[str]) -> Mapping[str, str]:
+        return GIT_VARIABLES
 
 
 def _parse_lock(files: ProjectFiles) -> object:
@@ -149,15 +153,14 @@ def _read_lock(files: ProjectFiles) -> list[LockedPackage]:
 def _list_locked_requirements(packages: list[LockedPackage]) -> Iterator[Requirement]:
     """Yield the git sources of a lock file, and each dependency on a package's extras."""
     for package in packages:
-        requirement = Requirement(name=package.name, extras=(), wanted="", span=(0, 0))
         if package.commit:
-            yield replace(requirement, address=package.origin[1], wanted=package.git_ref)
+            yield package.git_requirement
         # An extra that the locked version lacks is only among what the project declares.
         declared = as_list(as_table(package.entry, "metadata").get("requires-dist"))
         for dependency in (*package.list_dependencies(), *map(as_table, declared)):
             listed = dependency.get("extra") or dependency.get("extras")
             if extras := tuple(map(str, as_list(listed))):
-                yield replace(requirement, name=str(dependency.get("name")), extras=extras)
+                yield Requirement(name=str(dependency.get("name")), extras=extras)
 
 
 def _is_lock_current(files: ProjectFiles, project: LockedPackage) -> bool:

@@ -1,17 +1,27 @@
-"""Reads ``uv.lock``, and decides whether two of its versions differ only in some pins."""
+"""Reads ``uv.lock``, and decides whether two of its versions differ only in what a review shows."""
 
 import re
-from collections import defaultdict
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
-from urllib.parse import unquote
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from urllib.parse import parse_qs, unquote
 
-from bot.toolchains.python.requirements import GIT_REF_KEYS, normalize_name, parse_version
-from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
+from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.python.requirements import (
+    GIT_REF_KEYS,
+    Requirement,
+    normalize_folder,
+    normalize_name,
+    parse_version,
+)
+from bot.toolchains.python.resolved import build_digest, describe_git_requirement, describe_source
+from bot.toolchains.toolchain import ResolvedPackage
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys, parse_toml
 
-_DERIVED_KEYS = ("revision", "resolution-markers", "provides-extras", "default-groups", "marker")
-"""The keys that each version of uv writes in its own way. None of them can bring in other code."""
-_FILE_KEYS = ("sdist", "wheels")
+_RESOLUTION_KEYS = (
+    *("revision", "requires-python", "resolution-markers", "supported-markers", "required-markers", "conflicts"),
+    *("options", "members", "requirements", "dependency-groups", "default-groups", "constraints", "overrides"),
+)
+"""The settings that only say how the packages were chosen. None of them can bring in other code."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,10 +38,9 @@ class LockedPackage:
     """All that the file says of it."""
 
     @property
-    def origin(self) -> tuple[str, str]:
-        """Where it comes from, at whichever version or commit."""
-        is_git = self.source_kind == "git"
-        return self.source_kind, _remove_git_ref(self.source) if is_git else self.source
+    def is_own(self) -> bool:
+        """Whether it is the project or one of its members."""
+        return self.source_kind in ("editable", "virtual")
 
     @property
     def is_pinned(self) -> bool:
@@ -42,16 +51,25 @@ class LockedPackage:
         return self.source.partition("#")[2] if self.source_kind == "git" else ""
 
     @property
-    def git_ref(self) -> str:
-        """The tag, branch or commit that was asked for, or "" for the default branch."""
-        match = re.search(rf"[?&](?:{'|'.join(GIT_REF_KEYS)})=([^&#]*)", self.source)
-        return unquote(match[1]) if match else ""
+    def git_requirement(self) -> Requirement:
+        """What was asked for, if it comes from git."""
+        address, _, query = self.source.partition("#")[0].partition("?")
+        values = {key: "&".join(items) for key, items in parse_qs(query).items()}
+        ref = next(filter(None, map(values.get, GIT_REF_KEYS)), "")
+        folder = normalize_folder(values.get("subdirectory", "") + values.get("path", ""))
+        return Requirement(self.name, wanted=ref, address=address, folder=folder)
 
-    @property
-    def follows_branch(self) -> bool:
-        """Whether what was asked for looks like neither a tag nor a commit."""
-        is_fixed = "tag=" in self.source or re.fullmatch(r"[0-9a-f]{7,}|v?\d.*", self.git_ref)
-        return not is_fixed
+    def describe(self) -> ResolvedPackage:
+        if self.source_kind == "git":
+            return describe_git_requirement(replace(self.git_requirement, wanted=self.commit))
+        hashes = self.list_hashes()
+        source = describe_source(self.source, get_text(as_table(self.entry, "source"), "subdirectory"))
+        if self.source_kind != "registry":
+            source = f"{self.source_kind} {source}"
+        if hosts := {*map(_get_host, filter(None, hashes))} - {_get_host(self.source)}:
+            source += f" (files: {', '.join(sorted(hosts))})"
+        digest = build_digest([f"{address} {value}" for address, value in hashes.items()])
+        return ResolvedPackage(self.name, self.version, source, digest)
 
     def list_dependencies(self) -> list[Table]:
         """Return its dependencies, with those of its extras and groups."""
@@ -88,92 +106,55 @@ def _read_entries(lock: Table) -> list[LockedPackage]:
     return packages
 
 
-def changes_only_locked_pins(before: str, after: str, packages: Collection[str]) -> bool:
-    """Return whether two texts of a lock file differ only in ``packages``, and in what these depend on.
-
-    The file does not say which versions a package allows, so any of its dependencies may move with it.
-    """
+def changes_only_locked_packages(before: str, after: str) -> bool:
+    """Return whether all code that a lock file gains is what the descriptions of its packages say."""
     old_lock = parse_toml(before)
     new_lock = parse_toml(after)
-    old = _index_entries(_read_entries(old_lock))
-    new = _index_entries(_read_entries(new_lock))
-    if not old or len(new) != len(as_list(new_lock.get("package"))) or not new:
-        return False
-    moved = {name for name, _, _ in old.keys() ^ new.keys() if name in packages}
-    needed = _collect_dependencies(new.values(), moved)
-    affected = needed | _collect_dependencies(old.values(), moved)
-    try:
-        return (
-            _remove_pins({**old_lock, "package": []}, packages) == _remove_pins({**new_lock, "package": []}, packages)
-            and moved <= {package.name for package in new.values()}
-            and all(old[key].name in affected for key in old.keys() - new.keys())
-            and all(
-                _is_same_package(old[key], package, packages, affected)
-                if key in old
-                else package.name in needed and _has_known_origin(package, old.values())
-                for key, package in new.items()
-            )
-            and _has_only_known_archives(old.values(), new.values())
-        )
-    except RecursionError:
-        return False
-
-
-def _index_entries(packages: Iterable[LockedPackage]) -> dict[tuple[str, str, str], LockedPackage]:
-    return {(package.name, package.version, package.source): package for package in packages}
-
-
-def _collect_dependencies(packages: Collection[LockedPackage], roots: Collection[str]) -> set[str]:
-    """Return ``roots``, and the names of the pinned packages that they depend on at any depth."""
-    dependencies: dict[str, set[str]] = defaultdict(set)
-    for package in packages:
-        if package.is_pinned:
-            dependencies[package.name] |= {str(dependency.get("name")) for dependency in package.list_dependencies()}
-    found: set[str] = set()
-    while waiting := (set(roots).union(*map(dependencies.__getitem__, found)) - found) & {*dependencies}:
-        found |= waiting
-    return found
-
-
-def _has_known_origin(package: LockedPackage, old: Collection[LockedPackage]) -> bool:
-    """Return whether a new entry comes from where its package came before, or a new package from a known registry."""
-    origins = {other.origin for other in old if other.name == package.name}
-    registries = {other.origin for other in old if other.source_kind == "registry"}
+    old = _read_entries(old_lock)
+    new = _read_entries(new_lock)
+    old_entries = {(package.name, package.version, package.source): package for package in old}
+    new_entries = {(package.name, package.version, package.source): package for package in new}
     return (
-        package.is_pinned and len(as_table(package.entry, "source")) == 1 and package.origin in (origins or registries)
+        bool(old and new)
+        and len(new_entries) == len(new)
+        and _select_settings(old_lock) == _select_settings(new_lock)
+        and _list_own_folders(old) == _list_own_folders(new)
+        and all(_is_as_described(package, old_entries.get(key)) for key, package in new_entries.items())
     )
 
 
-def _is_same_package(old: LockedPackage, new: LockedPackage, pins: Collection[str], affected: Collection[str]) -> bool:
-    """Return whether an entry whose version has stayed is otherwise unchanged too, apart from its list of archives."""
-    # A moved package may ask for other extras of its dependencies.
-    ignored = (*_FILE_KEYS, "optional-dependencies") if new.name in affected else _FILE_KEYS
-    old_rest, new_rest = (
-        {key: value for key, value in package.entry.items() if key not in ignored} for package in (old, new)
-    )
-    old_hashes = old.list_hashes()
-    new_hashes = new.list_hashes()
-    hashes_by_file = {_get_file_name(address): digest for address, digest in old_hashes.items()}
-    return (
-        _remove_pins(old_rest, {*pins, *affected} - {new.name})
-        == _remove_pins(new_rest, {*pins, *affected} - {new.name})
-        and bool(old_hashes) == bool(old_hashes.keys() & new_hashes.keys())
-        and all(hashes_by_file.get(_get_file_name(address), digest) == digest for address, digest in new_hashes.items())
-    )
+def _select_settings(lock: Table) -> list[Table]:
+    tables = (omit_keys(lock, ("package", "manifest")), as_table(lock, "manifest"))
+    return [omit_keys(table, _RESOLUTION_KEYS) for table in tables]
 
 
-def _has_only_known_archives(old: Collection[LockedPackage], new: Iterable[LockedPackage]) -> bool:
-    """Return whether each new archive has its package's name and version, and is on a host of its registry.
+def _list_own_folders(packages: Iterable[LockedPackage]) -> set[tuple[str, str]]:
+    return {(package.name, package.source) for package in packages if package.is_own}
 
-    A registry may have gained wheels of a version since it was locked.
-    """
-    known = {(package.name, package.version, address) for package in old for address in package.list_hashes()}
-    hosts = {(package.origin, _get_host(address)) for package in old for address in package.list_hashes()}
+
+def _is_as_described(package: LockedPackage, old: LockedPackage | None) -> bool:
+    """Return whether an entry has one source and only its own archives. ``old`` is that version's earlier entry."""
+    if old and old.entry == package.entry:
+        return True
+    hashes = package.list_hashes()
+    archives = [*filter(None, (package.entry.get("sdist"), *as_list(package.entry.get("wheels"))))]
+    if len(as_table(package.entry, "source").keys() - {"subdirectory"}) != 1 or len(archives) != len(hashes):
+        return False
+    if package.source_kind == "git":
+        return is_commit_id(package.commit) and not hashes
+    old_hashes = old.list_hashes() if old else {}
+    # A registry may have gained or lost wheels of a version since it was locked.
+    if old_hashes and old_hashes.keys().isdisjoint(hashes):
+        return False
+    hashes_by_file = {_get_file_name(address): digest for address, digest in old_hashes.items() if digest}
     return all(
-        (package.name, package.version, address) in known
-        or ((package.origin, _get_host(address)) in hosts and _is_archive_of(address, package))
-        for package in new
-        for address in package.list_hashes()
+        hashes_by_file.get(_get_file_name(address), digest) == digest
+        and (
+            address in old_hashes or _is_archive_of(address, package)
+            if package.source_kind == "registry"
+            else address in ("", package.source)
+        )
+        for address, digest in hashes.items()
     )
 
 
@@ -193,27 +174,6 @@ def _get_file_name(address: str) -> str:
 
 
 def _get_host(address: str) -> str:
-    """Return the scheme and host of ``address``, or the folder if it is a path."""
-    match = re.match(r"\w+://[^/]+", address)
-    return match[0] if match else address.rpartition("/")[0]
-
-
-def _remove_git_ref(address: str) -> str:
-    base, _, query = address.partition("#")[0].partition("?")
-    kept = [part for part in query.split("&") if part and part.split("=")[0] not in GIT_REF_KEYS]
-    return "?".join((base, *kept))
-
-
-def _remove_pins(value: object, packages: Collection[str]) -> object:
-    """Return a part of a lock file in a form for comparing, which says nothing of the versions of ``packages``."""
-    if isinstance(value, list):
-        # A dependency is listed once for each of its locked versions.
-        return sorted({repr(_remove_pins(item, packages)) for item in value})
-    if not isinstance(value, dict):
-        return value
-    table = {key: item for key, item in value.items() if key not in _DERIVED_KEYS}
-    if str(table.get("name")) in packages:
-        table = {key: table[key] for key in table.keys() - {"specifier", "version", "source", "extra"}}
-        if "git" in table:
-            table["git"] = _remove_git_ref(str(table["git"]))
-    return {key: _remove_pins(table[key], packages) for key in sorted(table)}
+    """Return the scheme and host of ``address``, or the folder of an absolute path, or "." for another path."""
+    match = re.match(r"\w+://[^/]+|(?:\w+:|/).*(?=/)", describe_source(address))
+    return match[0] if match else "."

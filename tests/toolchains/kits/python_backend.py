@@ -11,6 +11,7 @@ def write_wheel(source: Path, destination: Path, *, is_editable: bool = False) -
     version = project.get("version") or os.environ["SETUPTOOLS_SCM_PRETEND_VERSION"]
     stem = f"{project['name'].replace('-', '_')}-{version}"
     headers = ["Metadata-Version: 2.1", f"Name: {project['name']}", f"Version: {version}"]
+    headers.append(f"Requires-Python: {project.get('requires-python', '>=3')}")
     headers += [f"Requires-Dist: {requirement}" for requirement in project["dependencies"]]
     for extra, requirements in project.get("optional-dependencies", {}).items():
         headers.append(f"Provides-Extra: {extra}")

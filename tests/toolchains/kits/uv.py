@@ -57,6 +57,17 @@ class UvKit(PythonKit):
         self.run(folder, "uv", "lock")
 
 
+class UvPipKit(UvKit):
+    """An app without a lock file, whose ``requirements.txt`` takes the library from an index."""
+
+    setup = (("uv", "venv", "--allow-existing"), ("uv", "pip", "install", "-r", "requirements.txt"))
+    test = (("uv", "run", "--no-project", "python", *UNITTEST),)
+
+    def write_app(self, folder: Path, library_url: str, library_commit: str) -> None:
+        self.write_app_code(folder)
+        write_files(folder, {"requirements.txt": "acme-numbers==1.0.0\n"})
+
+
 class UvGitKit(UvKit):
     """An app that takes the library from its repository."""
 
