@@ -1,8 +1,10 @@
-"""Registers the commands, facts, tables, rule and worker of awareness with the core."""
+"""Registers the commands, facts, tables, rules and workers of awareness with the core."""
 
 from bot.features.awareness.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.awareness.digest import DigestWriter, decide_digest
 from bot.features.awareness.facts import FOLDS
+from bot.features.awareness.old_pins import facts as pin_facts
+from bot.features.awareness.old_pins.worker import OldPinWatcher
 from bot.features.awareness.signal import SILENCED_RULES
 from bot.features.awareness.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
@@ -12,10 +14,10 @@ from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 AWARENESS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=FOLDS,
-    tables=(SILENCED_RULES, DIGEST_DUE_TIMES, IDLE_PERIODS, FREEING_TIMES),
+    folds=(*FOLDS, *pin_facts.FOLDS),
+    tables=(SILENCED_RULES, DIGEST_DUE_TIMES, IDLE_PERIODS, FREEING_TIMES, pin_facts.PINS_MOVED_LATER),
     message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=LOG_DESCRIPTIONS,
-    rules=(decide_digest,),
-    workers=(DigestWriter,),
+    log_descriptions=(*LOG_DESCRIPTIONS, *pin_facts.LOG_DESCRIPTIONS),
+    rules=(decide_digest, pin_facts.decide_old_pins),
+    workers=(DigestWriter, OldPinWatcher),
 )

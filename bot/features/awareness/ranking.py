@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.features.awareness import ci_outages, concerns
+from bot.features.awareness.old_pins.rule import build_old_pin_values, find_old_pin_signals
 from bot.features.awareness.open_work import OpenWork, UsualClosingDays
 from bot.features.awareness.signal import (
     FIGURE_NAMES,
@@ -42,6 +43,7 @@ _RULES_WITHOUT_ITEM_LIST = {
     AwarenessRuleId.GIVEN_BACK,
     AwarenessRuleId.UNAPPROVED,
     AwarenessRuleId.UNREPAIRED,
+    AwarenessRuleId.OLD_PIN,
 }
 """The rules whose sentence does not list the items of the evidence."""
 _NO_PROGRESS_RULES = {
@@ -74,7 +76,7 @@ def list_signals(audience: Audience, usual_closing_days: UsualClosingDays | None
     tables = (table.of(audience.state) for table in (*HOLD_TABLES, AGENT_RUNS))
     held_items = {item for table in tables for item in table if item in items}
     held_items.update(work.runner_faults)
-    candidates = _run_rules(linked_items | held_items, planned, parents, work)
+    candidates = (*_run_rules(linked_items | held_items, planned, parents, work), *find_old_pin_signals(work))
     unapproved = (concerns.find_unapproved_signal(item, work) for item in items - linked_items - held_items)
     return _rank_signals((*candidates, *unapproved, *concerns.find_orphan_signals(open_items, planned, work)), work)
 
@@ -87,16 +89,18 @@ def list_plan_signals(
         return []
     work = OpenWork(audience, usual_closing_days)
     items = work.collect_with_awaited([master]) if audience.is_open(master) else set()
-    return _rank_signals(_run_rules(items, items, {master, *_list_closed_parts(items, work)}, work), work)
+    candidates = _run_rules(items, items, {master, *_list_closed_parts(items, work)}, work)
+    return _rank_signals((*candidates, *find_old_pin_signals(work, {master})), work)
 
 
-def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[AwarenessSignal]:
+def list_need_signals(items: Collection[IssueId], audience: Audience) -> list[AwarenessSignal]:
     """List the ranked signals that stop work on ``items`` until a person acts, whichever plan the items belong to.
 
     These are the signals of the rules in ``BLOCKING_CONCERNS``.
     """
     work = OpenWork(audience)
-    return _rank_signals(_run_need_rules({*filter(audience.is_open, items)}, work), work)
+    candidates = _run_need_rules({*filter(audience.is_open, items)}, work)
+    return _rank_signals((*candidates, *find_old_pin_signals(work, items)), work)
 
 
 def _run_need_rules(items: set[IssueId], work: OpenWork) -> Iterator[AwarenessSignal | None]:
@@ -242,6 +246,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values["command"] = (fault and audience.words(fault.command)) or ""
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["name"] = str(audience.render_short_name(shown_by))
+    if signal.rule is AwarenessRuleId.OLD_PIN:
+        values |= build_old_pin_values(signal.item, audience)
     if signal.rule in ci_outages.CI_OUTAGE_RULES:
         values |= ci_outages.build_check_template_values(signal, audience)
     if signal.rule in _QUESTION_RULES:

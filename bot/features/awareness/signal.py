@@ -21,6 +21,7 @@ class AwarenessRuleId(StrEnum):
     RERUN = "rerun"
     GIVEN_BACK = "given-back"
     UNREPAIRED = "unrepaired"
+    OLD_PIN = "old-pin"
     CIRCLE = "circle"
     DROPPED = "dropped"
     CRITICAL_PATH = "critical-path"
@@ -44,6 +45,7 @@ BLOCKING_CONCERNS = frozenset(
         AwarenessRuleId.RERUN,
         AwarenessRuleId.GIVEN_BACK,
         AwarenessRuleId.UNREPAIRED,
+        AwarenessRuleId.OLD_PIN,
         AwarenessRuleId.DROPPED,
         AwarenessRuleId.UNAPPROVED,
     }
@@ -62,6 +64,7 @@ FIGURE_NAMES = {
     AwarenessRuleId.RERUN: ("waiting",),
     AwarenessRuleId.GIVEN_BACK: ("times",),
     AwarenessRuleId.UNREPAIRED: ("times",),
+    AwarenessRuleId.OLD_PIN: (),
     AwarenessRuleId.CIRCLE: ("others", "of_parts"),
     AwarenessRuleId.CRITICAL_PATH: ("waiting", "has_worker"),
     AwarenessRuleId.UNBLOCKED: ("days",),

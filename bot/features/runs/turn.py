@@ -26,6 +26,8 @@ class TurnCause(StrEnum):
     SLOTS_PER_REPOSITORY = "slots_per_repository"
     LATER_TESTS = "later-tests"
     """Only the tests must run again, and more commits are about to come."""
+    PIN_TRIAL = "pin-trial"
+    """A runner tries to move the pins of the pull request. A failure would give it back to an agent."""
     CHECKS_PENDING = "checks-pending"
     """An agent's new commit lacks results of CI. A failure would give it back to an agent."""
     CI = "ci"
@@ -110,6 +112,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.DROPPING: Mover.RUNNER,
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
+    TurnCause.PIN_TRIAL: Mover.RUNNER,
     TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,
     TurnCause.CATCHING_UP: Mover.TIME,

@@ -50,10 +50,12 @@ from bot.features.runs.service.transcript_chunks import receive_chunk
 from bot.features.runs.service.units import compute_remaining, convert_dollars_to_cost, convert_limits_to_settings
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.progress import ProgressCache
+from bot.features.runs.turns.trials import ComingTrials
 from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.jobs.job import JobView
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding, ApiTokenGrant
 from bot.record.policy import Agent
@@ -100,6 +102,7 @@ class RunService:
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
         self._screening = tools.backlog.screening
         self._progress = ProgressCache()
+        self._trials = ComingTrials(self.jobs.board)
         self._started_at = calls.ports.now()
         self.dashboard_url = ""
         """The address of this bot's dashboard, once it has one."""
@@ -107,11 +110,13 @@ class RunService:
     def collect_live_facts(self) -> LiveFacts:
         """Return what this bot knows about turns beyond its log. Call this in the event loop."""
         now = self._calls.ports.now()
+        view = JobView(self._calls.replica.state, self._calls.ports.history.get_text, now)
         return LiveFacts(
             runners=self._starter.known_runners.list_connected(self._calls.replica.state, now),
             rights=self._screening.copy_last_known_rights(),
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,
+            coming_trials=self._trials.list_pulls(view),
         )
 
     async def drop_issue(self, caller: Caller, params: drop_types.DropIssue) -> drop_types.DropPreview:

@@ -18,7 +18,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
-from bot.state.feature_tables.merges import is_awaiting_merge
+from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
 from bot.vocabulary import Duration, IssueId
 from bot.work.endings import is_done
@@ -64,6 +64,10 @@ class TurnFinder:
         if turn.cause is TurnCause.REVIEW and self.joint_runs.find_plan(item) in self.growing_plans:
             return replace(turn, cause=TurnCause.JOINED)
         return turn
+
+    def awaits_trial(self, pull: IssueId) -> bool:
+        """Return whether the review of ``pull`` is put off until a runner has tried its pins."""
+        return pull in self._live.coming_trials and not find_merge_request(pull, self._state)
 
     @cached_property
     def growing_plans(self) -> set[IssueId]:
@@ -224,4 +228,6 @@ class TurnFinder:
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:
             return find_drop_turn(item, pull, self.work)
+        if cause in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING) and self.awaits_trial(pull):
+            return Turn(item, TurnCause.PIN_TRIAL, pull)
         return Turn(item, cause, pull)

@@ -51,6 +51,8 @@ class LiveFacts:
     is_starting: bool = False
     """Whether the bot started so recently that a runner may not have connected yet."""
     dashboard_url: str = ""
+    coming_trials: frozenset[IssueId] = frozenset()
+    """The pull requests whose pins a connected runner tries now or soon."""
 
 
 NO_LIVE_FACTS = LiveFacts()
