@@ -1,8 +1,9 @@
 """Lists the packages that differ between two commits. A trial of pins and the guard of their move both use this."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from bot.record.pins import PackageChange
+from bot.toolchains.submodules import Submodules
 from bot.toolchains.table import TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
 
@@ -16,6 +17,34 @@ def list_package_changes(before: ProjectFiles, after: ProjectFiles) -> set[Packa
         if (old_text := before.texts.get(path, "")) != text:
             changes.update(_compare_packages(_list_packages(path, old_text), _list_packages(path, text)))
     return changes
+
+
+def changes_only_packages(
+    before: ProjectFiles, after: ProjectFiles, changed_paths: Collection[str], pins: Collection[tuple[str, str]]
+) -> bool:
+    """Return whether a commit only moves ``pins``, apart from what ``list_package_changes`` shows.
+
+    Each pin is the name of its toolchain and of its package.
+    """
+    unjudged = set(changed_paths)
+    for toolchain in TOOLCHAINS:
+        packages = {package for name, package in pins if name == toolchain.name}
+        paths = {path for path in changed_paths if path in after.texts and is_manifest(path, [toolchain])}
+        if isinstance(toolchain, Submodules):
+            paths.update(after.submodules.keys() & changed_paths)
+        if not (packages and paths):
+            continue
+        if not toolchain.moves_only_pins(_select_files(before, paths), _select_files(after, paths), packages):
+            return False
+        unjudged -= paths
+    return not unjudged
+
+
+def _select_files(files: ProjectFiles, paths: Collection[str]) -> ProjectFiles:
+    return ProjectFiles(
+        texts={path: text for path, text in files.texts.items() if path in paths},
+        submodules={path: commit for path, commit in files.submodules.items() if path in paths},
+    )
 
 
 def _list_submodules(files: ProjectFiles) -> set[ResolvedPackage]:

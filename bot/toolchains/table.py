@@ -56,11 +56,15 @@ def add_link_to_setup(setup: Sequence[ProjectCommand], link: Link) -> tuple[Proj
         command if command.folder else replace(command, words=link.replaced_setup.get(command.words, command.words))
         for command in setup
     ]
-    # The variables of an install command may name its registry.
-    in_root = (command for command in setup if not command.folder and is_install_command(command.words))
-    variables = tuple(dict(variable for command in in_root for variable in command.variables).items())
+    variables = list_install_variables(setup)
     linking = (ProjectCommand(words, variables=variables) for words in link.commands)
     return (*commands[:position], *linking, *commands[position:])
+
+
+def list_install_variables(setup: Sequence[ProjectCommand]) -> tuple[tuple[str, str], ...]:
+    """List the variables of the commands that install the project in the root. They may name its registry."""
+    in_root = (command for command in setup if not command.folder and is_install_command(command.words))
+    return tuple(dict(variable for command in in_root for variable in command.variables).items())
 
 
 def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:

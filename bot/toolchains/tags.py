@@ -26,3 +26,10 @@ def sort_releases(versions: Collection[str]) -> list[str]:
     """Return ``versions`` without pre-releases, the lowest first."""
     releases = filter(_RELEASE_PATTERN.fullmatch, set(versions))
     return sorted(releases, key=lambda version: [*map(int, version.split("."))])
+
+
+def is_same_version(first: str, second: str) -> bool:
+    """Return whether both name one version, as 1.1 and 1.1.0 do, or 2.0-rc.1 and 2.0rc1."""
+    from packaging.utils import canonicalize_version  # noqa: PLC0415 it takes long to import
+
+    return canonicalize_version(first) == canonicalize_version(second)

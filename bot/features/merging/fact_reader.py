@@ -1,7 +1,5 @@
 """Reads from GitHub the facts that the judge asks for. Its coroutines raise Outage."""
 
-from collections import defaultdict
-
 from bot.features.merging.base_merge import merges_only_base
 from bot.features.merging.base_queue import judge_queue
 from bot.features.merging.candidate import AnnouncedCommit, MergeCandidate, UpdateBranch, Verdict
@@ -11,6 +9,7 @@ from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.judge import Unread, find_next_step, list_related_pulls
 from bot.features.merging.landing_inspection import inspect_landing
 from bot.features.merging.later_words import judge_unread_words
+from bot.features.merging.pin_coverage import are_changes_covered
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
 from bot.features.merging.remote_repository import (
     MergeablePull,
@@ -149,12 +148,11 @@ async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: Remo
     result = find_commit_result(pinned.pull, commit, candidate.audience.state)
     if result is None or result.moved_from != pinned.head or not pinned.pins:
         return False
-    from bot.features.merging.pin_commit import moves_only_pins  # noqa: PLC0415 it loads all toolchains
+    from bot.features.merging.pin_commit import fetch_package_changes  # noqa: PLC0415 it loads all toolchains
 
-    packages = defaultdict[str, set[str]](set)
-    for pin in pinned.pins:
-        packages[pin.toolchain].add(pin.package)
-    return await moves_only_pins(remote, pinned.head, commit, packages)
+    packages = [(pin.toolchain, pin.package) for pin in pinned.pins]
+    changes = await fetch_package_changes(remote, pinned.head, commit, packages)
+    return changes is not None and await are_changes_covered(changes, pinned, candidate.audience.state, remote.send)
 
 
 async def _has_unmet_obstacle(candidate: MergeCandidate, send: Send) -> bool:

@@ -21,6 +21,7 @@ from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeRequest, PinnedPull
+from bot.state.feature_tables.pin_trials import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
@@ -95,6 +96,7 @@ def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
         shown=PullState(pinned.head, pinned.base, mergeable=False if has_conflict else None),
         checks=PullChecks(judge_stored_checks(pull, state, read_text=audience.words)),
         dependency_merged_at=find_last_dependency_merge_time(pull, state),
+        has_failed_trial=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),
         dropped=tuple(list_dropped_issues(pull, state)),
     )
 

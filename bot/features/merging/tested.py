@@ -9,6 +9,7 @@ from bot.errors import Outage
 from bot.features.merging.before_plan import fetch_commits_before_plan
 from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.dependencies import select_prerequisites
+from bot.features.merging.pin_coverage import judge_new_trial
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.merging.testers import must_test_later
 from bot.frozen import replace
@@ -47,7 +48,11 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     outlook = _MergeOutlook(candidate, unmerged, send, base_commit)
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
-            return _judge_outcome(test) or _judge_gap(test.gap, pinned.test_plan.gap)
+            return (
+                _judge_outcome(test)
+                or _judge_gap(test.gap, pinned.test_plan.gap)
+                or judge_new_trial(test.trial, pinned)
+            )
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
@@ -61,7 +66,8 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
 def _judge_outcome(test: MergeTest) -> Hold | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
-        return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAILED, failures=test.failures))
+        cause = MergeCause.PINS_FAILED if test.trial else MergeCause.TEST_FAILED
+        return Hold(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
     if test.outcome is MergeTestOutcome.CONFLICT:
         return Hold(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
     return None
@@ -124,6 +130,8 @@ def _is_lasting_pass(test: MergeTest, plan: MergeTestPlan) -> bool:
     """Return whether ``test`` counts for a request that it did not run for."""
     # The result of the base that excused a failure may be old.
     if test.outcome is not MergeTestOutcome.PASSED or test.has_old_failures or test.unchecked_commands:
+        return False
+    if test.has_stand_ins and test.trial is None:
         return False
     are_commands_known = bool(test.commands_digest and plan.commands_digest)
     return not are_commands_known or test.commands_digest == plan.commands_digest

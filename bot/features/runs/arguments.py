@@ -278,6 +278,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """The commits of ``pull_request`` whose earlier tests fail, and which no later commit has restored."""
     commits_before_plan: tuple[tuple[int, str], ...] = ()
     """As in the ``MergeTestJob`` of ``pull_request``, if its last test has failed."""
+    tries_pins: bool = False
+    """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -436,6 +438,8 @@ class SiblingRepository(Struct, frozen=True):
     """The plan's branch in that repository, or empty for the default branch."""
     pull_requests: tuple[int, ...] = ()
     """The pull requests there that the work builds on: that of ``branch``, and the merged ones of its blockers."""
+    stand_ins: tuple[int, ...] = ()
+    """The ids of the other siblings whose pins the pull request of ``branch`` has yet to move."""
 
 
 class SiblingRepositories(Struct, frozen=True):

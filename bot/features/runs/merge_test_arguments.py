@@ -12,10 +12,12 @@ from bot.features.runs.pin_arguments import (
     MAX_SIBLINGS_PER_RESULT,
     CommandText,
     CommitId,
+    LockPatches,
     ProfileName,
     UncheckedCommands,
 )
 from bot.features.runs.pull_job import PullJob
+from bot.record.pins import PinTrial
 
 MAX_NAMED_FAILURES = 5
 
@@ -34,6 +36,7 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """A pull request whose merge into the newest commit of the branch ``base`` is to be tested."""
 
     base: str
+    """It is empty before a request to merge. The runner then asks GitHub."""
     heads: tuple[PullHead, ...]
     """The unmerged pull requests that it depends on, in the order of their merges, and last itself."""
     issues: tuple[int, ...]
@@ -44,6 +47,9 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """The number that tells this job from earlier ones for the pull request."""
     commits_before_plan: tuple[tuple[int, CommitId], ...] = ()
     """The ids of the repositories that its plan was merged into, each with the default branch's commit before that."""
+    has_unmoved_pins: bool = False
+    """Whether its libraries still stand in, even if they are merged."""
+    tried_locks: LockPatches = LockPatches()
 
 
 class ReportedFiles(Struct, frozen=True):
@@ -71,3 +77,5 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
     """The first tests that newly fail, or the commands that name none. They have no secrets."""
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
+    trial: PinTrial | None = None
+    tried_locks: LockPatches = LockPatches()

@@ -9,12 +9,16 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
 from bot.features.runs.pull_job import PullJob
+from bot.record.pins import KeptPin
 from bot.vocabulary import PinKind, PinStage
 
 MAX_NAMED_DEPENDENCIES = 1_000
 MAX_SIBLINGS_PER_RESULT = 200
 MAX_PULLS_PER_SIBLING = 50
 MAX_UNCHECKED_COMMANDS = 50
+MAX_PACKAGE_CHANGES = 1_000
+MAX_STALE_FILES = 50
+MAX_LOCK_PATCH_CHARS = 1_000_000
 MAX_COMMAND_CHARS = 500
 """The number of characters that the bot keeps of a command."""
 
@@ -86,6 +90,14 @@ class PrivateDependency(Struct, frozen=True):
     id: int
 
 
+class LockPatches(Struct, frozen=True):
+    """The changes that a trial has made to lock files, as git prints them."""
+
+    all_moved: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
+    some_kept: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
+    """Those without the pins that lack a release."""
+
+
 class PinJobLibrary(Struct, frozen=True, kw_only=True):
     """A library that stood in, and whose pull requests are no longer open."""
 
@@ -94,10 +106,12 @@ class PinJobLibrary(Struct, frozen=True, kw_only=True):
     pull_requests: tuple[int, ...]
     release: str = ""
     """The version that a person has named, if any."""
+    tested_commit: str = ""
+    """The commit that stood in."""
 
 
 class PinJob(PullJob, frozen=True, kw_only=True):
-    """A pull request that a runner is to test without stand-ins, and whose pins it may move."""
+    """A pull request whose pins a runner is to move, and that it is to test without stand-ins."""
 
     language: str
     head: str
@@ -113,6 +127,11 @@ class PinJob(PullJob, frozen=True, kw_only=True):
     """The commits that have passed without stand-ins."""
     is_awaited: bool
     """Whether a request to merge waits for the pull request."""
+    may_keep_pins: bool = False
+    """Whether that request lets the pins stay that need a person, if the tests pass so."""
+    have_old_pins_failed: bool = False
+    """Whether a trial has failed without these pins."""
+    tried_locks: LockPatches = LockPatches()
 
 
 class PinTarget(Struct, frozen=True):
@@ -135,6 +154,10 @@ class ReportPins(Arguments, frozen=True, omit_defaults=True):
     moved: Annotated[tuple[PinTarget, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
     obstacle: Literal["release", "fault", "fails"] | None = None
     unreleased: Annotated[tuple[int, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
-    """The ids of the libraries that lack a release."""
+    """The ids of the libraries that lack a release, or whose pins ecos cannot move."""
     command: CommandText = ""
     """The command that failed."""
+    do_old_pins_pass: bool = False
+    """Whether the tests pass without the pins of these libraries."""
+    kept: Annotated[tuple[KeptPin, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
+    stale_files: Annotated[tuple[str, ...], Meta(max_length=MAX_STALE_FILES)] = ()

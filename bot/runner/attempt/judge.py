@@ -10,6 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.reviewing.mending import MendingRound
 from bot.runner.attempt.reviewing.reviewer import WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
@@ -136,9 +137,15 @@ class WorkJudge:
         surroundings = await self._tester.place_surroundings(workspace)
         ignored = await workspace.find_ignored_sources()
         needs_only_tests = self._needs_only_tests(changes)
+        if job.tries_pins and workspace.merges_base:  # The pins may move only on top of the base's new lock file.
+            needs_only_tests = False
         message = build_commit_message(self._parts, job)
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
         passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
+        if job.tries_pins and isinstance(passed, PassedWork):
+            passed = (
+                await try_repaired_pins(self._parts, job, workspace, commit or changes.commit, surroundings) or passed
+            )
         if isinstance(passed, AttemptResult):
             return None if await self._round.take_back(workspace, passed.detail) else passed
         self._round.keep_mend()

@@ -5,15 +5,15 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Self
 
-from bot.runner.git.clone import BareClone
-from bot.runner.git.project_files import read_project_files
+from bot.runner.git.clone import BRANCH_PREFIX, BareClone
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
-from bot.toolchains.tags import read_tag_version, sort_releases
-from bot.toolchains.toolchain import Library, Pin
+from bot.toolchains.tags import is_same_version, read_tag_version, sort_releases
+from bot.toolchains.toolchain import Pin
 from bot.vocabulary import IssueRef, PinKind, RepoName
 
 _TAG_PREFIX = "refs/tags/"
+_COMMIT_PATTERN = re.compile("[0-9a-f]{7,64}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,44 +48,58 @@ class LibraryHistory:
     def tags(self) -> dict[str, str]:
         return {ref: target for ref, target in self.refs.items() if ref.startswith(_TAG_PREFIX)}
 
-    async def read_library(self) -> Library:
-        """Read the library's manifests as they are with the merged work."""
-        files = await read_project_files(self.mirror.git, self.merged_commit or self.tip)
-        return Library(str(self.repository), files)
+    def is_lasting_branch(self, ref: str) -> bool:
+        """Return whether ``ref`` names a branch, and not one that a runner has made for a pull request."""
+        return f"refs/heads/{ref}" in self.refs and not ref.startswith(BRANCH_PREFIX)
 
-    async def is_on_default_branch(self, commit: str) -> bool:
-        return await _contains(self.mirror, self.tip, commit)
+    def has_tag_for(self, pin: Pin) -> bool:
+        return any(is_same_version(pin.current, version) for version in self._read_versions(self.tags, pin))
+
+    async def is_merge_or_descendant(self, commit: str) -> bool:
+        """Return whether ``commit`` has the merged work, and is on the default branch."""
+        has_work = await _contains(self.mirror, commit, self.merged_commit)
+        return has_work and await _contains(self.mirror, self.tip, commit)
+
+    async def find_commit(self, pin: Pin) -> str:
+        """Return the commit that the git pin ``pin`` gives now, or "" if the library has no such commit."""
+        name = pin.current or pin.ref
+        if name == "HEAD":
+            return self.tip
+        name = self.refs.get(_TAG_PREFIX + name) or self.refs.get(f"refs/heads/{name}") or name
+        if not _COMMIT_PATTERN.fullmatch(name):
+            return ""
+        return (await self.mirror.git("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}", ok=(0, 1))).strip()
 
     async def lacks_merged_work(self, pin: Pin) -> bool:
         """Return whether there is merged work that ``pin`` is not known to have."""
         if not self.merged_commit:
             return False
         if pin.kind is PinKind.COMMIT:
-            return not await _contains(self.mirror, pin.current, self.merged_commit)
-        return pin.current not in await self._list_tagged_versions(pin)
+            return not await _contains(self.mirror, await self.find_commit(pin), self.merged_commit)
+        versions = self._read_versions(await self._list_tags("--contains", self.merged_commit), pin)
+        return not any(is_same_version(pin.current, version) for version in versions)
 
-    async def list_targets(self, pin: Pin) -> list[str]:
-        """List the commits or the releases with the merged work that ``pin`` could move to, the oldest first."""
-        if not self.merged_commit:
+    async def list_releases(self, pin: Pin) -> list[str]:
+        """List the releases of the package of ``pin`` that have the merged work, the oldest first."""
+        return sort_releases(self._read_versions(await self._list_tags("--contains", self.merged_commit), pin))
+
+    async def list_tags_at(self, commit: str) -> list[str]:
+        return await self._list_tags("--points-at", commit)
+
+    async def _list_tags(self, option: str, commit: str) -> list[str]:
+        if not commit:
             return []
-        if pin.kind is PinKind.COMMIT:
-            # The tip is what stands in once the work is merged, so the tests may need it.
-            return [*dict.fromkeys((self.merged_commit, self.tip))]
-        return sort_releases(await self._list_tagged_versions(pin))
+        output = await self.mirror.git("for-each-ref", "--format=%(refname:strip=2)", option, commit, _TAG_PREFIX)
+        return output.splitlines()
 
-    async def _list_tagged_versions(self, pin: Pin) -> list[str]:
-        """List the versions whose tags have the merged work."""
-        output = await self.mirror.git(
-            "for-each-ref", "--format=%(refname)", "--contains", self.merged_commit, _TAG_PREFIX
-        )
-        names = (pin.package, pin.package.rpartition("/")[2], self.repository.name)
-        tags = (ref.removeprefix(_TAG_PREFIX) for ref in output.splitlines())
-        return [*filter(None, (read_tag_version(tag, names) for tag in tags))]
+    def _read_versions(self, tags: Iterable[str], pin: Pin) -> list[str]:
+        names = (pin.package, pin.package.rpartition("/")[2], self.repository.name, *filter(None, [pin.folder]))
+        return [*filter(None, (read_tag_version(tag.removeprefix(_TAG_PREFIX), names) for tag in tags))]
 
 
 async def _contains(mirror: BareClone, newer: str, older: str) -> bool:
     """Return whether the commit ``newer`` has ``older`` in its history. Either may be unknown, or no commit id."""
-    if not all(re.fullmatch("[0-9a-f]{7,64}", commit) for commit in (newer, older)):
+    if not all(_COMMIT_PATTERN.fullmatch(commit) for commit in (newer, older)):
         return False
     common = await mirror.git("merge-base", newer, older, ok=(0, 1, 128))
     return common.startswith(older)

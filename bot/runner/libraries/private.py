@@ -67,10 +67,12 @@ async def fetch_git_dependencies(
     return GitDependencies(host, frozenset(named), served)
 
 
-async def serve_trial_merge(parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling) -> GitDependencies:
-    """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub lacks. Raises Outage.
+async def serve_trial_merge(
+    parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling, *, as_default_branch: bool = False
+) -> GitDependencies:
+    """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub may lack. Raises Outage.
 
-    A submodule is linked by fetching that commit, also if its repository is public.
+    A submodule is linked, and a pin is tried, by fetching that commit, also if its repository is public.
     """
     remote = sibling.remote
     names = {name for name, copy in dependencies.served.items() if copy.id == remote.id}
@@ -79,7 +81,11 @@ async def serve_trial_merge(parts: RunnerParts, dependencies: GitDependencies, s
         return dependencies
     mirror = parts.workspaces.get_mirror(remote)
     refs = await mirror.fetch_everything(remote) | {"refs/heads/ecos-trial-merge": sibling.commit}
-    await mirror.copy_commit(sibling.clone, sibling.commit)
+    if as_default_branch:
+        default = f"refs/heads/{remote.default_branch}"
+        refs |= {"refs/heads/ecos-newest": refs.get(default, sibling.commit), default: sibling.commit}
+    if sibling.clone.path != mirror.path:
+        await mirror.copy_commit(sibling.clone, sibling.commit)
     copy = ServedCopy(remote.id, mirror.path / "objects", refs, remote.default_branch)
     return replace(dependencies, served={**dependencies.served, **dict.fromkeys(names, copy)})
 

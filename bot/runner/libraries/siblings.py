@@ -37,6 +37,8 @@ class Sibling(Copy):
     """The repository's pull requests that the work builds on."""
     is_trial_merge: bool = False
     """Whether ``commit`` may be a merge of published commits that only this machine has."""
+    stand_ins: tuple[int, ...] = ()
+    """The ids of the libraries whose pins its own open pull request has yet to move."""
 
 
 def drop_pinned_libraries(
@@ -137,6 +139,7 @@ class SiblingFetcher:
             is_unmerged=bool(branch),
             pull_numbers=sibling.pull_requests,
             is_trial_merge=is_trial_merge,
+            stand_ins=sibling.stand_ins,
         )
 
     def _report_left_out(self, repository: str, reason: str) -> None:

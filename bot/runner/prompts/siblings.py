@@ -12,7 +12,7 @@ changes there are undone before the tests, and never published.
 _LINKED_RULE = """\
 ecos has linked it already: your commands and the tests use this code in place of the pinned `{package}`.
   Do not install or link it yourself, and leave its version in manifests, lock files and submodules as it is:
-  ecos moves that pin after the merge."""
+  ecos moves that pin. If the new code needs other versions of further packages, let this project allow them too."""
 _PATH_RULE = "Add no path to these folders to a manifest or lock file: no other checkout has them.\n"
 
 

@@ -42,6 +42,15 @@ class Judgement:
         """The commands that have checked nothing, as the bot is told of them."""
         return tuple(run.label[:MAX_COMMAND_CHARS] for run in self.comparison.unchecked[:MAX_UNCHECKED_COMMANDS])
 
+    def name_new_failures(self) -> list[str]:
+        """List the tests that newly fail, and the failed commands that name none."""
+        if self.run.set_up_failure:
+            return [self.run.set_up_failure.label]
+        names: list[str] = []
+        for failure in self.comparison.new_failures:
+            names += [*map(failure.run.name_test, failure.tests)] or [failure.run.label]
+        return names
+
     def describe_pass(
         self, surroundings: Surroundings, commit: str, base: str, *, only_in_workspace: bool = False
     ) -> PassedTests:

@@ -6,7 +6,7 @@ A trial is part of each test of a merge that has stand-ins. The first such test 
 from bot.record.pins import PinTrial
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
-from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
+from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, PinStage
@@ -39,6 +39,8 @@ def is_trial_due(pull: IssueId, state: State) -> bool:
     head = state.head_commits.get(pull, "")
     if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_TRIAL or is_awaiting_merge(pull, state):
         return False
+    if get_pull_tests(pull, state).results[-1].only_in_workspace:
+        return False
     needed = (state.items.get(other) for stand_in in list_stand_ins(pull, head, state) for other in stand_in.pulls)
     if any(item and item.state is ItemState.CLOSED for item in needed) or _awaits_retest(pull, state):
         return False
@@ -50,6 +52,13 @@ def awaits_repair_of_pins(pull: IssueId, head: str, state: State) -> bool:
     """Return whether the trial of ``head`` has failed, and its repair has not ended."""
     trial = find_last_trial(pull, head, state)
     return trial is not None and trial.has_failed and _awaits_retest(pull, state)
+
+
+def has_failed_with_pins(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` awaits a repair, and its last trial or the real move of its pins has failed."""
+    trials = [test.trial for test in list_finished_tests(pull, state) if test.trial]
+    has_move_failed = find_pin_stage(pull, state.head_commits.get(pull, ""), state) is PinStage.FAILS
+    return _awaits_retest(pull, state) and (has_move_failed or any(trial.has_failed for trial in trials[-1:]))
 
 
 def _awaits_retest(pull: IssueId, state: State) -> bool:

@@ -156,3 +156,9 @@ def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
         return PinStage.UNMERGED
     obstacle = find_pin_obstacle(pull, head, state)
     return obstacle.stage if obstacle else PinStage.DUE
+
+
+def find_pin_result(pull: IssueId, state: State) -> CommitResult | None:
+    """Return the newest result of ``pull`` if it had no stand-ins. It says which pins have moved or stayed."""
+    results = get_pull_tests(pull, state).results
+    return results[-1] if results and not results[-1].stand_ins else None

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Outage
-from bot.features.merging.pin_commit import MAX_CHANGED_PATHS, MAX_MANIFEST_BYTES, moves_only_pins
+from bot.features.merging.pin_commit import MAX_CHANGED_PATHS, MAX_MANIFEST_BYTES, fetch_package_changes
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.git_hosting.repositories import Repositories
@@ -57,6 +57,11 @@ PROJECT: Files = {
 PACKAGE_MOVE: Files = {"package.json": write_manifest("1.1.0"), "package-lock.json": write_lock("1.1.0")}
 SUBMODULE_MOVE: Files = {"vendor/lib": pin_submodule("2")}
 PACKAGES = {"npm": ["lib"], "submodules": ["vendor/lib"]}
+
+
+async def moves_only_pins(remote, parent, move, packages):
+    pins = [(toolchain, name) for toolchain, names in packages.items() for name in names]
+    return await fetch_package_changes(remote, parent, move, pins) is not None
 
 
 @dataclass
@@ -176,12 +181,14 @@ async def test_a_commit_with_too_many_manifests_is_refused(hub: Hub) -> None:
 async def test_a_lock_file_is_parsed_off_the_event_loop(hub: Hub) -> None:
     threads = set()
 
-    class WatchedNames(list[str]):
-        def __contains__(self, name: object) -> bool:
-            threads.add(threading.current_thread())
-            return super().__contains__(name)
+    class WatchedName(str):
+        __slots__ = ()
 
-    assert await hub.is_accepted(PACKAGE_MOVE, packages={"npm": WatchedNames(["lib"])})
+        def __hash__(self) -> int:
+            threads.add(threading.current_thread())
+            return super().__hash__()
+
+    assert await hub.is_accepted(PACKAGE_MOVE, packages={"npm": [WatchedName("lib")]})
     assert threads
     assert threading.current_thread() not in threads
 

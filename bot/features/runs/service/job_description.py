@@ -20,6 +20,7 @@ from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_p
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.pin_trials import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 from bot.state.model import State
@@ -88,6 +89,7 @@ def add_attempt_to_job(
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
         commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
+        tries_pins=bool(job.pull_request and has_failed_with_pins(IssueId(booking.item.repo, job.pull_request), state)),
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,

@@ -2,6 +2,8 @@
 
 from collections.abc import Callable, Iterable
 
+from msgspec.structs import replace
+
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
@@ -9,6 +11,7 @@ from bot.features.runs.pin_arguments import MAX_PULLS_PER_SIBLING, ListPrivateDe
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_needed_pulls, list_pull_members
+from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, ItemState, RepoId, RepoName, Visibility
@@ -56,6 +59,10 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
                 branch=branches.get(sibling_repo, ""),
                 pull_requests=tuple(numbers[-MAX_PULLS_PER_SIBLING:]),
             )
+    for pull in needed_pulls:
+        if pull.repo in allowed and not has_state(pull, ItemState.MERGED, state):
+            stood_in = {used.pin.repo for used in list_stand_ins(pull, state.head_commits.get(pull, ""), state)}
+            allowed[pull.repo] = replace(allowed[pull.repo], stand_ins=tuple(sorted(stood_in & allowed.keys())))
     return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 
 

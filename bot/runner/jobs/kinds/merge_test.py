@@ -1,4 +1,4 @@
-"""Tests what the merge of a pull request would give. No agent takes part, and nothing is pushed."""
+"""Tests what the merge of a pull request would give, and tries its pins. No agent takes part, and nothing is pushed."""
 
 import time
 from dataclasses import replace
@@ -12,7 +12,8 @@ from bot.features.runs.merge_test_arguments import (
     ReportedOutcome,
     ReportMergeTest,
 )
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, LockPatches
+from bot.record.pins import PinTrial
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
@@ -20,11 +21,14 @@ from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.trial_merge import try_merge
 from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.github.pulls import PullBranches
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.pull_head import use_pull_files
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
@@ -66,19 +70,11 @@ async def run_job(session: JobSession) -> None:
 
 
 def _describe_outcome(report: ReportMergeTest) -> str:
+    if report.trial and report.trial.has_failed:
+        return "fails once its pins have moved"
     if report.unchecked_commands:
         return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base too"
     return "breaks no test that passes on its base" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
-
-
-def _name_new_failures(judgement: Judgement) -> list[str]:
-    """List the tests that newly fail, and the failed commands that name none."""
-    if judgement.run.set_up_failure:
-        return [judgement.run.set_up_failure.label]
-    names: list[str] = []
-    for failure in judgement.comparison.new_failures:
-        names += [*map(failure.run.name_test, failure.tests)] or [failure.run.label]
-    return names
 
 
 class _MergeTestRun:
@@ -95,13 +91,19 @@ class _MergeTestRun:
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
         self._new_failures: list[str] = []
+        self._trial: PinTrial | None = None
+        self._tried_locks = LockPatches()
 
     async def run(self) -> ReportMergeTest:
         try:
             outcome = await self._merge_and_test()
         except _CommitsConflict:
             outcome = "conflict"
-        except CannotStart as error:
+        except TrialFailed as failure:
+            self._trial = PinTrial(has_failed=True)
+            self._new_failures = failure.names
+            outcome = "failed"
+        except (CannotStart, TrialInterrupted) as error:
             add_to_log(self._tester.log, str(error))
             outcome = "fault"
         return ReportMergeTest(
@@ -116,6 +118,8 @@ class _MergeTestRun:
             unchecked_commands=self._accepted.unchecked_commands,
             new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
             new_failure_count=len(self._new_failures),
+            trial=self._trial,
+            tried_locks=self._tried_locks,
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:
@@ -125,10 +129,10 @@ class _MergeTestRun:
         commit = await self._merge_heads(base)
         if not parts.profile.test_commands_for(job.repository):
             return "no-command"
-        has_unmerged_dependencies = len(job.heads) > 1
+        with_stand_ins = len(job.heads) > 1 or job.has_unmoved_pins
         fetcher = SiblingFetcher(parts, job.repository, is_quiet=True)
         siblings = await fetcher.fetch(job.issues, only_merged=True)
-        if not has_unmerged_dependencies:
+        if not with_stand_ins:
             siblings = drop_pinned_libraries(siblings, job.pinned_libraries, parts.profile, job.repository)
         surroundings = await gather_surroundings(
             parts,
@@ -136,14 +140,13 @@ class _MergeTestRun:
             base.remote,
             commit,
             [await self._add_unmerged_work(sibling) for sibling in siblings],
-            with_stand_ins=has_unmerged_dependencies,
+            with_stand_ins=with_stand_ins,
         )
         self._has_stand_ins = bool(surroundings.stand_ins)
-        target = CheckoutTarget(name_test_checkout(job.number), job.base, commit, base)
+        target = CheckoutTarget(name_test_checkout(job.number), base.branch, commit, base)
         before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
-        judgement = await CommitJudge(
-            self._tester, target, surroundings, is_merge=True, other_baselines=(before_plan,)
-        ).judge()
+        judge = CommitJudge(self._tester, target, surroundings, is_merge=True, other_baselines=(before_plan,))
+        judgement = await judge.judge()
         base_run = judgement.base_run
         if judgement.run.set_up_failure:
             now = time.time()
@@ -153,8 +156,10 @@ class _MergeTestRun:
         if base_run and base_run.set_up_failure:
             return "fault"
         if judgement.run.set_up_failure or judgement.comparison.new_failures:
-            self._new_failures = _name_new_failures(judgement)
+            self._new_failures = judgement.name_new_failures()
             return "failed"
+        if surroundings.stand_ins and job.has_unmoved_pins:
+            self._trial, self._tried_locks = await PinTrialRun(judge, job.heads[-1].commit, job.tried_locks).run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"
@@ -163,9 +168,10 @@ class _MergeTestRun:
         job = self._job
         pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
         remote = await self._parts.pulls.fetch_repository(pull.repo)
-        check_branch_name(job.base, pull)
-        tip = await self._parts.workspaces.get_clone(remote).fetch_tip(remote, job.base)
-        return BaseCommit(job.repository, remote, job.base, tip, job.issues)
+        branch = job.base or (await self._fetch_branches(pull, remote)).base
+        check_branch_name(branch, pull)
+        tip = await self._parts.workspaces.get_clone(remote).fetch_tip(remote, branch)
+        return BaseCommit(job.repository, remote, branch, tip, job.issues)
 
     async def _add_unmerged_work(self, sibling: Sibling) -> Sibling:
         """Return ``sibling``, which has its default branch, with the job's pull requests merged in."""
@@ -202,11 +208,15 @@ class _MergeTestRun:
     async def _fetch_head(self, base: BaseCommit, head: PullHead) -> str:
         """Fetch the commit of ``head`` from a branch of its own repository, and never from a fork."""
         pull = IssueRef(RepoName(*base.repository.split("/")), head.number)
-        branches = await self._parts.pulls.find_open_branches(pull, base.remote)
-        if branches is None:
-            raise _JobOutdated
+        branches = await self._fetch_branches(pull, base.remote)
         check_branch_name(branches.head, pull)
         refs = await self._parts.workspaces.get_clone(base.remote).fetch(base.remote, branches.head)
         if refs.get(ORIGIN_REF_PREFIX + branches.head) != head.commit:
             raise _JobOutdated
         return head.commit
+
+    async def _fetch_branches(self, pull: IssueRef, remote: RemoteRepository) -> PullBranches:
+        branches = await self._parts.pulls.find_open_branches(pull, remote)
+        if branches is None:
+            raise _JobOutdated
+        return branches

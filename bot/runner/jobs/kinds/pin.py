@@ -1,33 +1,35 @@
-"""Makes one pull request pass without its stand-ins, or tells the bot what that waits for."""
+"""Moves the pins of a pull request to the merged work of its libraries, or tells the bot what that waits for."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from bot.features.runs.pin_arguments import PassedTests, PinJob
+from bot.features.runs.pin_arguments import PassedTests, PinJob, PinTarget
+from bot.record.pins import KeptPin
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import GitFailed
-from bot.runner.git.project_files import read_project_files
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.github.remote import RemoteRepository
-from bot.runner.jobs.pins.moving import MergedLibrary, PinCommandFailed, PinMover
-from bot.runner.jobs.pins.reporting import PinReporter
+from bot.runner.jobs.pin_reports import PinReporter
 from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
 from bot.runner.jobs.session import JobSession
-from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
-from bot.runner.libraries.stand_ins import find_pin_for_profile
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
+from bot.runner.pins.goals import PinGoal, gather_for_goals
+from bot.runner.pins.merged_libraries import OutdatedPin, describe_kept_pin, fetch_outdated_pins
+from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
+from bot.runner.pins.stale_files import find_stale_files
 from bot.runner.publishing.description import render_pin_subject
 from bot.runner.testing.baselines import Baseline, run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SetUpFailure, SuiteRun
-from bot.toolchains.table import find_pin, is_install_command
-from bot.vocabulary import IssueRef, PinKind, PinStage, RepoName
+from bot.toolchains.table import is_install_command
+from bot.vocabulary import IssueRef, PinStage, RepoName
 
 
 @dataclass(slots=True)
@@ -35,9 +37,8 @@ class EarlierTries:
     """What the earlier tries of a job have found for one head commit, so that a job that waits costs little."""
 
     head: str = ""
-    fails_unchanged: bool = False
-    failed_targets: set[tuple[str, ...]] = field(default_factory=set)
-    """The combinations of targets with which the tests have failed."""
+    failed_trees: set[str] = field(default_factory=set)
+    """The ids of the files with which the tests have failed."""
     known_tags: list[tuple[RemoteRepository, dict[str, str]]] = field(default_factory=list)
     """Each library that lacked a release, with the tags that it had then."""
 
@@ -56,8 +57,7 @@ async def run_job(session: JobSession) -> None:
     # A person who asks again may have mended what has held the job up.
     if tries.head != head.commit or job.stage is PinStage.DUE:
         tries.head = head.commit
-        tries.fails_unchanged = job.stage is PinStage.RELEASE and job.head == head.commit
-        tries.failed_targets.clear()
+        tries.failed_trees.clear()
     tries.known_tags.clear()
     async with use_pull_files(session, job):
         await _PinJobRun(session, job, head, tries).run()
@@ -69,6 +69,14 @@ async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
         if await parts.workspaces.get_mirror(remote).list_remote_tags(remote) != tags:
             return True
     return False
+
+
+@dataclass(frozen=True, slots=True)
+class _TestedMove:
+    """A move, and the result of its commit if that has no new failure."""
+
+    move: MovedPins
+    passed: PassedTests | None
 
 
 class _PinJobRun:
@@ -89,7 +97,7 @@ class _PinJobRun:
 
     async def run(self) -> None:
         try:
-            await self._pass_or_move_pins()
+            await self._move_or_wait()
         except PinCommandFailed as failure:
             await self._reporter.report_obstacle("fault", command=failure.command)
         except CannotStart as error:
@@ -99,33 +107,39 @@ class _PinJobRun:
             add_to_log(self._tester.log, str(error))
             await self._reporter.report_obstacle("fault", command="git commit -S")
 
-    async def _pass_or_move_pins(self) -> None:
+    async def _move_or_wait(self) -> None:
         job = self._job
         fetcher = SiblingFetcher(self._parts, job.repository, is_quiet=True)
         self._all_siblings = await fetcher.fetch(job.issues)
-        libraries = await self._fetch_libraries()
-        if not (self._tries.fails_unchanged or await self._has_pin_to_unmerged_commit(libraries)):
-            if passed := await self._test(self._head.commit):
-                await self._reporter.report_unchanged_pass(passed)
-                return
-            if not await self._passes_with_stand_ins():
-                await self._report_failing_tests()
-                return
-            self._tries.fails_unchanged = True
-        outdated = [row for row in libraries if await row.is_pin_outdated(row.pin)]
-        if not outdated and (accepted := await self._accept_untestable(self._head.commit)):
-            await self._reporter.report_unchanged_pass(accepted)
+        outdated = await fetch_outdated_pins(self._parts, self._head, job.libraries)
+        unreleased = [row for row in outdated if not row.targets]
+        try:
+            tested = await self._try_targets(outdated)
+        except PinCommandFailed:
+            if not unreleased:  # Otherwise another library's new version may require that release.
+                raise
+            await self._wait_for_releases(unreleased, do_old_pins_pass=False)
             return
-        self._require_pin_commands(outdated)
-        candidates = [(library, await library.list_targets()) for library in outdated]
-        if await self._try_targets([pair for pair in candidates if pair[1]]):
-            return
-        unreleased = [library for library, targets in candidates if not targets]
-        if not unreleased:
+        passed = tested.passed
+        staying = [*(row.pinned for row in unreleased), *(goal.pinned for goal in tested.move.unmovable)]
+        if passed and job.have_old_pins_failed:
+            # Only the tests tell that a person has moved a pin which no toolchain reads.
+            staying = [row for row in staying if row.pin.toolchain]
+        kept = [*map(describe_kept_pin, staying)]
+        if passed and (job.may_keep_pins or not kept):
+            await self._publish(tested.move, passed, kept)
+        elif not (passed or (kept and await self._passes_with_stand_ins())):
             await self._report_failing_tests()
-            return
-        await self._reporter.report_obstacle("release", unreleased=tuple(row.id for row in unreleased))
-        self._tries.known_tags = [(row.remote, row.history.tags) for row in unreleased]
+        elif unreleased:
+            await self._wait_for_releases(unreleased, do_old_pins_pass=bool(passed))
+        else:
+            libraries = [pin.repo for pin in kept]
+            await self._reporter.report_obstacle("fault", libraries=libraries, do_old_pins_pass=bool(passed))
+
+    async def _wait_for_releases(self, unreleased: list[OutdatedPin], *, do_old_pins_pass: bool) -> None:
+        libraries = [row.pinned.sibling.remote.id for row in unreleased]
+        await self._reporter.report_obstacle("release", libraries=libraries, do_old_pins_pass=do_old_pins_pass)
+        self._tries.known_tags = [(row.pinned.sibling.remote, row.history.tags) for row in unreleased]
 
     async def _report_failing_tests(self) -> None:
         """Report that no pin makes the tests pass. Raises PinCommandFailed if nothing can be compared with the base.
@@ -142,38 +156,6 @@ class _PinJobRun:
         """The siblings that stay beside the checkout: not those that stood in, unless the profile names them."""
         stood_in = {library.id for library in self._job.libraries}
         return drop_pinned_libraries(self._all_siblings, stood_in, self._parts.profile, self._job.repository)
-
-    async def _fetch_libraries(self) -> list[MergedLibrary]:
-        """Fetch the libraries that the head pins. One that pins another comes first, since it brings that along."""
-        parts = self._parts
-        files = await read_project_files(self._clone.git, self._head.commit)
-        libraries = []
-        for row in self._job.libraries:
-            remote = await parts.pulls.fetch_repository(RepoName(*row.repository.split("/")))
-            history = await LibraryHistory.fetch(parts, row.repository, remote, row.pull_requests)
-            library = await history.read_library()
-            if pin := find_pin_for_profile(parts.profile, self._job.repository, files, library):
-                libraries.append(MergedLibrary(row.id, remote, history, library, pin, row.release))
-
-        def count_pinned_others(merged: MergedLibrary) -> int:
-            others = (other.library for other in libraries if other is not merged)
-            return sum(find_pin(merged.library.files, other) is not None for other in others)
-
-        return sorted(libraries, key=count_pinned_others, reverse=True)
-
-    async def _has_pin_to_unmerged_commit(self, libraries: list[MergedLibrary]) -> bool:
-        """Return whether the pull request has moved a pin to a commit that the library's default branch lacks.
-
-        Its tests may pass, but only as long as GitHub keeps that commit.
-        """
-        base_files = await read_project_files(self._clone.git, self._head.base.commit)
-        for row in libraries:
-            if row.pin.kind is not PinKind.COMMIT or not (row.pin.current and row.history.merged_commit):
-                continue
-            is_new = row.pin != find_pin(base_files, row.library)
-            if is_new and not await row.history.is_on_default_branch(row.pin.current):
-                return True
-        return False
 
     async def _gather_without_stand_ins(self, commit: str) -> Surroundings:
         base = self._head.base
@@ -237,54 +219,58 @@ class _PinJobRun:
         surroundings = await self._gather_without_stand_ins(commit)
         return Judgement(SuiteRun()).describe_pass(surroundings, commit, self._head.base.commit, only_in_workspace=True)
 
-    def _require_pin_commands(self, libraries: list[MergedLibrary]) -> None:
-        """Raise PinCommandFailed if ecos has no command for one of the pins, so that a person must move it."""
-        profile = self._parts.profile
-        commands = profile.pin_commands_for(self._job.repository)
-        for library in libraries:
-            if commands == () or not (commands or library.pin.toolchain):
-                advice = f"Move the pin of {library.pin.package} yourself, or give the profile {profile.name} a `pin`."
-                add_to_log(self._tester.log, advice)
-                raise PinCommandFailed("")
+    async def _try_targets(self, outdated: list[OutdatedPin]) -> _TestedMove:
+        """Move the pins to their first targets, then to their next ones, until the tests pass.
 
-    async def _try_targets(self, candidates: list[tuple[MergedLibrary, list[str]]]) -> bool:
-        """Move the pins to their first targets, then to their next ones, until the tests pass and that is pushed.
-
-        Return whether they have passed. Raises PinCommandFailed if the last targets could not be tried.
+        Raises PinCommandFailed if the last targets could not be tried.
         """
-        failure = None
-        for position in range(max((len(targets) for _, targets in candidates), default=0)):
-            chosen = [(row, targets[min(position, len(targets) - 1)]) for row, targets in candidates]
-            key = tuple(target for _, target in chosen)
-            try:
-                if key not in self._tries.failed_targets and await self._move_test_and_push(chosen):
-                    return True
-            except PinCommandFailed as error:  # A tag may be for a release that failed.
-                failure = error
-            else:
-                failure = None
-                self._tries.failed_targets.add(key)
-        if failure:
-            raise failure
-        return False
+        movable = [row for row in outdated if row.targets]
+        is_complete = len(movable) == len(outdated)
+        last = max((len(row.targets) - 1 for row in movable), default=0)
+        for position in range(last):
+            with suppress(PinCommandFailed):  # A tag may be for a release that failed.
+                goals = [row.choose_goal(position) for row in movable]
+                if (tested := await self._move_and_test(goals, is_complete=is_complete)).passed:
+                    return tested
+        return await self._move_and_test([row.choose_goal(last) for row in movable], is_complete=is_complete)
 
-    async def _move_test_and_push(self, targets: list[tuple[MergedLibrary, str]]) -> bool:
-        """Build and test the commit that moves the pins to ``targets``, and push it if it passes."""
+    async def _move_and_test(self, goals: list[PinGoal], *, is_complete: bool) -> _TestedMove:
+        """Build and test the commit that moves pins to ``goals``. These are all unless a release is missing."""
+        job = self._job
         head = self._head
-        scratch, moved = await PinMover(self._tester, head, self._siblings).move_pins(targets)
-        if scratch == head.commit:
-            add_to_log(self._tester.log, "The pin command has changed nothing.")
-            return False
-        author = UserCommitMaker(self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url)
-        subject = render_pin_subject(self._job.language, moved)
-        commit = await author.create_commit(f"{scratch}^{{tree}}", [head.commit], subject)
-        passed = await self._test(commit) or await self._accept_untestable(commit)
-        if passed is None:
-            return False
+        # The bot may have stopped sharing a library's code since it stood in.
+        shared = {sibling.remote.id for sibling in self._all_siblings}
+        served = [goal for goal in goals if goal.pinned.sibling.remote.id in shared]
+        surroundings = await gather_for_goals(self._parts, job.repository, head, self._siblings, served)
+        patch = job.tried_locks.all_moved if is_complete else job.tried_locks.some_kept
+        move = await PinMover(self._tester, head, surroundings, patch).move_pins(goals)
+        if not move.moved:
+            move = replace(move, commit=head.commit)
+        tree = (await self._clone.git("rev-parse", f"{move.commit}^{{tree}}")).strip()
+        if tree in self._tries.failed_trees:
+            return _TestedMove(move, None)
+        commit = head.commit
+        if move.commit != head.commit:
+            author = UserCommitMaker(self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url)
+            commit = await author.create_commit(
+                tree, [head.commit], render_pin_subject(job.language, _name_moves(move))
+            )
+        passed = await self._test(commit)
+        if passed is None and is_complete and not move.unmovable:
+            passed = await self._accept_untestable(commit)
+        if passed is None and not self._base_without_result:
+            self._tries.failed_trees.add(tree)
+        return _TestedMove(move, passed)
+
+    async def _publish(self, move: MovedPins, passed: PassedTests, kept: list[KeptPin]) -> None:
+        if passed.commit == self._head.commit:
+            await self._reporter.report_pass(passed, (), kept, ())
+            return
+        moved = _name_moves(move)
+        stale_files = await find_stale_files(self._clone.git, passed.commit, move.moved)
         # The bot must know the commit first, or it would take it for somebody's new work and stop the merge.
-        if await self._reporter.report_pass(passed, moved) and await self._push(commit):
-            self._reporter.announce_push(commit, moved)
-        return True
+        if await self._reporter.report_pass(passed, moved, kept, stale_files) and await self._push(passed.commit):
+            self._reporter.announce_push(passed.commit, moved)
 
     async def _push(self, commit: str) -> bool:
         """Push ``commit``. Return False if the branch has moved meanwhile. Raises PinCommandFailed and Outage."""
@@ -301,3 +287,7 @@ class _PinJobRun:
             add_to_log(self._tester.log, self._parts.gather_secrets().mask(str(failure)))
             raise PinCommandFailed("git push") from None
         return True
+
+
+def _name_moves(move: MovedPins) -> list[PinTarget]:
+    return [PinTarget(goal.pin.package, goal.target) for goal in move.moved]

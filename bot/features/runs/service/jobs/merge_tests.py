@@ -12,6 +12,7 @@ from bot.features.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.runs.merge_test_facts import MergeTestCalled
 from bot.features.runs.service.commit_results import build_unchecked_commands
 from bot.features.runs.service.jobs.kind import JobKind
+from bot.features.runs.service.trial_results import add_trial, read_tried_locks
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, TestedCommands
@@ -25,7 +26,7 @@ from bot.state.feature_tables.merge_tests import (
     has_fault_since,
 )
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeTestOrder, PinnedPull
-from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 
@@ -55,7 +56,10 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
 
     async def build_order(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
         due = _map_due_tests(caller.state).get(lease.item)
-        return _build_job(*due, caller) if due else None
+        if due is None:
+            return None
+        request, pinned, order = due
+        return build_test_job(pinned, order, max(request.entry, order.after), caller)
 
     async def record_result(self, caller: Caller, lease: Lease, result: types.ReportMergeTest) -> bool:
         if result.files.repository_id != lease.item.repo:
@@ -79,7 +83,8 @@ def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull
     }
 
 
-def _build_job(request: MergeRequest, pinned: PinnedPull, order: MergeTestOrder, caller: Caller) -> types.MergeTestJob:
+def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, caller: Caller) -> types.MergeTestJob:
+    """Describe the test of ``pinned`` for its runner. ``number`` tells it from earlier ones."""
     state = caller.state
     pull = pinned.pull
     repository = state.repositories[pull.repo].snapshot.name
@@ -97,7 +102,9 @@ def _build_job(request: MergeRequest, pinned: PinnedPull, order: MergeTestOrder,
         ),
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
-        order=max(request.entry, order.after),
+        order=number,
+        has_unmoved_pins=bool(list_stand_ins(pull, pinned.head, state)),
+        tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
     )
 
@@ -140,4 +147,5 @@ async def _record_test(
         ),
         failures=failures if names else None,
     )
-    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts, *names)
+    test, locks = add_trial(test, report, calls, caller, pull)
+    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts, *names, *locks)

@@ -1,4 +1,4 @@
-"""Lists the pull requests that runners must test without stand-ins, and takes the results of their tests."""
+"""Lists the pull requests whose pins runners must move, and takes the results."""
 
 from collections.abc import Iterator
 
@@ -11,18 +11,22 @@ from bot.features.runs.pin_facts import PinsCalled
 from bot.features.runs.service.commit_results import build_commit_result
 from bot.features.runs.service.jobs.kind import JobKind
 from bot.features.runs.service.questions import get_item_language
+from bot.features.runs.service.trial_results import read_tried_locks
 from bot.frozen import replace
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
+from bot.record.proof import clean_record
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
+from bot.state.feature_tables.pin_trials import find_last_trial
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     MovedPin,
     PinObstacle,
     find_pin_obstacle,
+    find_pin_result,
     find_pin_stage,
     find_result_with_stand_ins,
     get_pull_tests,
@@ -49,7 +53,9 @@ class PinJobs(JobKind[types.ReportPins]):
             pause = AWAITED_RELEASE_PAUSE if is_awaiting_merge(pull, state) else UNHURRIED_RELEASE_PAUSE
             yield replace(
                 describe_pull_job(self.name, pull, result.profile, state),
-                version=repr((head, stage.value, result.stand_ins, _map_named_releases(pull, state))),
+                version=repr(
+                    (head, stage.value, result.stand_ins, _map_named_releases(pull, state), _may_keep_pins(pull, state))
+                ),
                 is_retry=stage is not PinStage.DUE,
                 pause=pause if stage is PinStage.RELEASE else None,
                 awaited_since=_find_start_of_wait(pull, result, state),
@@ -70,6 +76,15 @@ class PinJobs(JobKind[types.ReportPins]):
             return False
         passed, texts = build_commit_result(self.calls, caller, pull, result.passed)
         if passed:
+            kept = tuple(clean_record(pin, str) for pin in result.kept if pin.repo in caller.sees)
+            if kept and not _may_keep_pins(pull, caller.state):
+                return False
+            # After a merge of the base, the pins have moved already.
+            earlier = None if result.moved else find_pin_result(pull, caller.state)
+            stale_files = (
+                earlier.stale_files if earlier else tuple(clean_record(path, str) for path in result.stale_files)
+            )
+            passed = replace(passed, kept_pins=kept, stale_files=stale_files)
             if result.moved:
                 moved_pins = tuple(MovedPin(moved.package, moved.target) for moved in result.moved)
                 passed = replace(passed, moved_from=result.head, moved_pins=moved_pins)
@@ -104,6 +119,12 @@ def _map_named_releases(pull: IssueId, state: State) -> dict[RepoId, str]:
     return {pin.repo: pin.release for pin in merge[1].pins if pin.release} if merge else {}
 
 
+def _may_keep_pins(pull: IssueId, state: State) -> bool:
+    """Return whether a person has asked for the merge of ``pull`` without waiting for all its pins."""
+    merge = find_merge_request(pull, state)
+    return merge is not None and is_awaiting_merge(pull, state) and not merge[1].awaits_pins
+
+
 def _find_newest_head(pull: IssueId, state: State) -> str:
     """Return the commit that a request waits to merge, which ecos may not have polled yet, or else the head."""
     match find_merge_request(pull, state):
@@ -129,12 +150,14 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
             id=stand_in.pin.repo,
             pull_requests=tuple(needed.number for needed in stand_in.pulls),
             release=named_releases.get(stand_in.pin.repo, ""),
+            tested_commit=dict(result.siblings).get(stand_in.pin.repo, ""),
         )
         for stand_in in result.stand_ins
         if stand_in.pin.repo in state.repositories
     )
     issues = (issue for issue in list_issues_of_pull(pull, state) if issue.repo == pull.repo)
     results = get_pull_tests(pull, state).results
+    trial = find_last_trial(pull, head, state)
     return types.PinJob(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
@@ -144,11 +167,14 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
         head=head,
         stage=stage,
         issues=tuple(sorted(issue.number for issue in issues)),
-        libraries=tuple(libraries),
+        libraries=tuple(dict.fromkeys(libraries)),
         tested_commit=result.commit,
         only_in_workspace=result.only_in_workspace,
         finished_commits=tuple(other.commit for other in results if not other.stand_ins),
         is_awaited=is_awaiting_merge(pull, state),
+        may_keep_pins=_may_keep_pins(pull, state),
+        have_old_pins_failed=trial is not None and trial.do_old_pins_pass is False,
+        tried_locks=read_tried_locks(pull, caller),
     )
 
 
@@ -158,11 +184,13 @@ async def _record_obstacle(
     """Write the obstacle into the log, unless it is the known one. A runner reports it again after each try."""
     libraries = tuple(RepoId(repo) for repo in report.unreleased if repo in caller.sees)
     known = find_pin_obstacle(pull, report.head, caller.state)
-    if known and (known.stage, known.libraries) == (stage, libraries):
+    if known and (known.stage, known.libraries, known.do_old_pins_pass) == (stage, libraries, report.do_old_pins_pass):
         known_command = known.command and caller.ports.history.get_text(known.command)
         if (known_command or "") == report.command:
             return
     texts = [calls.build_text(report.command, pull)] if report.command else []
     command = texts[0].id if texts else None
-    obstacle = PinObstacle(report.head, stage, caller.ports.now(), libraries, command)
+    obstacle = PinObstacle(
+        report.head, stage, caller.ports.now(), libraries, command, do_old_pins_pass=report.do_old_pins_pass
+    )
     await calls.submit_and_await_decision(PinsCalled(pull, obstacle=obstacle), *texts)

@@ -4,9 +4,17 @@ from typing import Any
 
 from bot.features.runs.service.jobs.kind import JobKind
 from bot.features.runs.service.jobs.merge_tests import MergeTestJobs
+from bot.features.runs.service.jobs.pin_trials import PinTrialJobs
 from bot.features.runs.service.jobs.pins import PinJobs
 from bot.features.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.features.runs.service.jobs.reverts import RevertJobs
 from bot.features.runs.service.jobs.verdicts import VerdictJobs
 
-JOB_KINDS: tuple[type[JobKind[Any]], ...] = (VerdictJobs, RevertJobs, PinJobs, MergeTestJobs, PlanReviewJobs)
+JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
+    VerdictJobs,
+    RevertJobs,
+    PinJobs,
+    MergeTestJobs,
+    PinTrialJobs,
+    PlanReviewJobs,
+)

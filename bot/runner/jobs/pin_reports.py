@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, PassedTests, PinJob, PinTarget, ReportPins
+from bot.record.pins import KeptPin
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
 from bot.toolchains.git_addresses import is_commit_id
@@ -18,15 +19,25 @@ class PinReporter:
     job: PinJob
     head: str
 
-    async def report_unchanged_pass(self, passed: PassedTests) -> None:
-        if await self.report_pass(passed):
-            self._tell_user("needs no newer pin.")
-
-    async def report_pass(self, passed: PassedTests, moved: Sequence[PinTarget] = ()) -> bool:
+    async def report_pass(
+        self, passed: PassedTests, moved: Sequence[PinTarget], kept: Sequence[KeptPin], stale_files: Sequence[str]
+    ) -> bool:
         """Report a result without stand-ins, and return whether the bot still wants it."""
-        name = self.session.parts.profile.name
-        report = ReportPins(name, self.job.pull_request, self.head, passed, tuple(moved))
-        return await self.session.report(report)
+        report = ReportPins(
+            profile=self.session.parts.profile.name,
+            pull_request=self.job.pull_request,
+            head=self.head,
+            passed=passed,
+            moved=tuple(moved),
+            kept=tuple(kept),
+            stale_files=tuple(stale_files),
+        )
+        is_wanted = await self.session.report(report)
+        if is_wanted and kept:
+            self._tell_user(f"keeps its old pin of {', '.join(pin.package for pin in kept)}.")
+        elif is_wanted and not moved:
+            self._tell_user("gets the merged work of its libraries without a new pin.")
+        return is_wanted
 
     def announce_push(self, commit: str, moved: Sequence[PinTarget]) -> None:
         pins = ", ".join(
@@ -35,7 +46,12 @@ class PinReporter:
         self._tell_user(f"has a new commit {commit[:7]}, which moves the pin of {pins}.")
 
     async def report_obstacle(
-        self, obstacle: Literal["release", "fault", "fails"], *, unreleased: tuple[int, ...] = (), command: str = ""
+        self,
+        obstacle: Literal["release", "fault", "fails"],
+        *,
+        libraries: Sequence[int] = (),
+        command: str = "",
+        do_old_pins_pass: bool = False,
     ) -> None:
         """Report what the job waits for. A fault without a ``command`` means that a person must move the pin."""
         job = self.job
@@ -44,15 +60,16 @@ class PinReporter:
             pull_request=job.pull_request,
             head=self.head,
             obstacle=obstacle,
-            unreleased=unreleased,
+            unreleased=tuple(dict.fromkeys(libraries)),
+            do_old_pins_pass=do_old_pins_pass,
             command=command[:MAX_COMMAND_CHARS],
         )
         if not await self.session.report(report) or obstacle == job.stage:
             return
         logs = f"`ecos run logs '{job.pull_request}'`"
         if obstacle == "release":
-            libraries = ", ".join(row.repository for row in job.libraries if row.id in unreleased)
-            self._tell_user(f"waits for you: release {libraries}.")
+            names = ", ".join(row.repository for row in job.libraries if row.id in libraries)
+            self._tell_user(f"waits for you: release {names}.")
         elif obstacle == "fails":
             self._tell_user(f"fails its tests with the merged work of its libraries ({logs}).")
         elif command:

@@ -1,0 +1,82 @@
+"""Holds a new trial of pins, and the commit that moves them, against what the requester of a merge was shown."""
+
+import re
+from collections.abc import Iterable
+
+from bot.features.merging.candidate import Hold
+from bot.features.merging.remote_repository import find_remote_repository
+from bot.frozen import replace
+from bot.github.pulls import Send
+from bot.record.pins import PackageChange, PinFate, PinTrial
+from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
+from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.model import State
+from bot.vocabulary import PinKind
+
+_COMMIT_PATTERN = re.compile("[0-9a-f]{12,64}")
+"""Matches a commit as a lock file names it. Go writes 12 digits."""
+
+
+def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull) -> Hold | None:
+    """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure."""
+    if trial is None:
+        return None
+    shown = pinned.trial or PinTrial()
+    known_changes = set(shown.changes)
+    names = [change.package for change in trial.changes if change not in known_changes]
+    # Even without a trial, the list says which pins need a release.
+    releases = {pin.package for pin in pinned.pins if pin.kind is PinKind.RELEASE}
+    for pin in trial.pins:
+        is_announced = pin in shown.pins or (pin.fate is PinFate.RELEASE and pin.package in releases)
+        if pin.needs_person and not is_announced:
+            names.append(pin.package)
+    has_new_wait = shown.do_old_pins_pass and trial.do_old_pins_pass is False and not pinned.awaits_pins
+    if names or has_new_wait or (trial.needs_review and not shown.needs_review):
+        return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
+    return None
+
+
+def list_library_commits(changes: Iterable[PackageChange], pinned: PinnedPull) -> set[tuple[LibraryPin, str]] | None:
+    """List the new commits of the announced libraries, or return ``None`` if any other change was not shown. Pure."""
+    shown = set(pinned.trial.changes if pinned.trial else ())
+    pins = {pin.package: pin for pin in pinned.pins}
+    commits = set()
+    for change in changes:
+        pin = pins.get(change.package)
+        is_commit = _COMMIT_PATTERN.fullmatch(change.version)
+        if pin and is_commit and not change.is_removed:
+            commits.add((pin, change.version))
+        is_library = pin and (change.is_removed or is_commit or pin.kind is PinKind.RELEASE)
+        has_known_source = not change.has_new_source or replace(change, version="", digest="") in shown
+        if not (change in shown or (is_library and has_known_source)):
+            return None
+    return commits
+
+
+async def are_changes_covered(changes: Iterable[PackageChange], pinned: PinnedPull, state: State, send: Send) -> bool:
+    """Return whether the request for ``pinned`` covers a move of its pins with these ``changes``. Raises Outage."""
+    commits = list_library_commits(changes, pinned)
+    if commits is None:
+        return False
+    for pin, commit in sorted(commits, key=repr):
+        if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
+            return False
+    return True
+
+
+async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPull, state: State, send: Send) -> bool:
+    """Return whether ``commit`` is on the library's default branch, and has the merges of all that stood in."""
+    remote = find_remote_repository(pin.repo, state, send)
+    if remote is None:
+        return False
+    tip = await remote.fetch_branch_tip((await remote.fetch_merge_settings()).default_branch)
+    if not (tip and (await remote.fetch_merge_base(tip, commit)).startswith(commit)):
+        return False
+    stand_ins = list_stand_ins(pinned.pull, pinned.head, state)
+    numbers = {pull.number for stand_in in stand_ins for pull in stand_in.pulls if pull.repo == pin.repo}
+    merges = []
+    for number in sorted(numbers):
+        pull = await remote.fetch_pull(number)
+        if pull and pull.merged_at and pull.merge_commit_sha and not pull.is_for_side_branch:
+            merges.append(pull.merge_commit_sha)
+    return bool(merges) and [await remote.fetch_merge_base(commit, merge) for merge in merges] == merges

@@ -1,0 +1,41 @@
+"""Checks that a repair has mended what failed with moved pins. The workspace's stand-ins hide such a failure."""
+
+from bot.features.runs.arguments import RunnerJob
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.work_folder import name_test_checkout
+from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.siblings import SiblingsUnavailable
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
+from bot.runner.result import AttemptResult
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.judging import CommitJudge
+
+_ADVICE = """\
+ecos has moved the pins of {packages} to the new code in a scratch checkout, and run the real installer and the tests.
+That fails as shown above, although the workspace's links hide it. If a bound of this project excludes what the new
+code needs, raise or widen that bound, and renew the lock file. The project must still install with its old pins,
+which ecos moves later: of these, change at most an upper bound."""
+
+
+async def try_repaired_pins(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, surroundings: Surroundings
+) -> AttemptResult | None:
+    """Try the moves on ``commit``, which has passed with stand-ins. Return a result if that fails. Raises Outage."""
+    if not surroundings.stand_ins:
+        return None
+    files = parts.folder.get_issue_files(job.item)
+    base = BaseCommit(job.repository, workspace.remote, workspace.base, workspace.base_commit, workspace.issues)
+    target = CheckoutTarget(name_test_checkout(job.number), workspace.branch, commit, base)
+    judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
+    try:
+        await PinTrialRun(judge, commit).try_all_moves()
+    except TrialInterrupted as error:
+        raise SiblingsUnavailable(str(error)) from None
+    except TrialFailed as failure:
+        advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.stand_ins))
+        detail = "the project fails once its pins have moved"
+        return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, f"{failure.evidence}\n\n{advice}")
+    return None

@@ -1,0 +1,110 @@
+"""Builds in scratch commits what the merges of a plan will give: each library's pins move, and then the program's."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.project_files import read_project_files
+from bot.runner.libraries.history import LibraryHistory
+from bot.runner.libraries.siblings import Sibling, drop_pinned_libraries
+from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.pins.goals import PinGoal, gather_for_goals
+from bot.runner.pins.moving import MovedPins, PinMover
+from bot.runner.testing.commit_tests import CommitTester
+from bot.vocabulary import PinKind
+
+_LIBRARY_CHECKOUT_NAME = "pins"
+
+
+@dataclass(frozen=True, slots=True)
+class Combination:
+    """A commit with its pins moved to what its libraries will be."""
+
+    goals: Sequence[PinGoal]
+    unreleased: Sequence[PinGoal]
+    """Those of ``goals`` that lack a release."""
+    move: MovedPins
+
+
+@dataclass(slots=True)
+class CombinationBuilder:
+    """Builds one combination for ``head``, whose ``surroundings`` have stand-ins. It raises what ``PinMover`` does."""
+
+    tester: CommitTester
+    head: CheckoutTarget
+    surroundings: Surroundings
+    keeps_unreleased: bool
+    """Whether the pins that lack a release stay. Otherwise they move to local builds."""
+    needs_release: bool = field(default=False, init=False)
+    """Whether a pin, also one of a library, has turned out to lack a release."""
+    needs_move_by_hand: bool = field(default=False, init=False)
+    """Whether a pin, also one of a library, has stayed although it was to move."""
+    _libraries: dict[int, Sibling] = field(default_factory=dict, init=False)
+    """Each library that was needed so far, with its own pins moved."""
+
+    async def build(self, lock_patch: str) -> Combination:
+        stood_in = [row.sibling.remote.id for row in self.surroundings.stand_ins]
+        return await self._move_pins(self.head, stood_in, lock_patch)
+
+    async def _move_pins(self, head: CheckoutTarget, stood_in: Sequence[int], lock_patch: str = "") -> Combination:
+        parts = self.tester.parts
+        base = head.base
+        others = [sibling for sibling in self.surroundings.siblings if sibling.remote.id != base.remote.id]
+        libraries = [await self._prepare_library(sibling) for sibling in others if sibling.remote.id in stood_in]
+        files = await read_project_files(parts.workspaces.get_clone(base.remote).git, head.commit)
+        pinned = await list_sibling_pins(parts.profile, base.repository, files, libraries)
+        goals = [await self._choose_goal(row) for row in pinned]
+        unreleased = [goal for goal in goals if await _lacks_release(goal)]
+        due = [goal for goal in goals if not (self.keeps_unreleased and goal in unreleased)]
+
+        built = {goal.pinned.sibling.remote.id: goal.pinned.sibling for goal in due if not goal.target}
+        siblings = drop_pinned_libraries(others, {*stood_in} - built.keys(), parts.profile, base.repository)
+        siblings = [built.get(sibling.remote.id, sibling) for sibling in siblings]
+        surroundings = await gather_for_goals(parts, self.head.base.repository, head, siblings, due)
+        targets = ", ".join(f"{goal.pin.package} to {goal.target[:12] or 'a local build'}" for goal in due)
+        add_to_log(self.tester.log, f"=== the trial moves in {base.repository}: {targets or 'nothing'}")
+        # The lock file of a library would name local builds, which the checkouts of its users lack.
+        mover = PinMover(self.tester, head, surroundings, lock_patch, only_edits=bool(built) and head != self.head)
+        move = await mover.move_pins(due)
+        self.needs_release |= bool(unreleased)
+        self.needs_move_by_hand |= bool(move.unmovable)
+        return Combination(goals, unreleased, move)
+
+    async def _prepare_library(self, sibling: Sibling) -> Sibling:
+        """Return ``sibling`` with the moves that its own pull request will get before its merge."""
+        remote = sibling.remote
+        if remote.id in self._libraries:
+            return self._libraries[remote.id]
+        self._libraries[remote.id] = sibling  # This ends a cycle.
+        if sibling.is_unmerged and sibling.stand_ins:
+            base = BaseCommit(sibling.repository, remote, remote.default_branch, sibling.commit)
+            head = CheckoutTarget(_LIBRARY_CHECKOUT_NAME, base.branch, sibling.commit, base)
+            combination = await self._move_pins(head, sibling.stand_ins)
+            self._libraries[remote.id] = await _add_commit(sibling, combination.move.commit)
+        return self._libraries[remote.id]
+
+    async def _choose_goal(self, pinned: PinnedSibling) -> PinGoal:
+        sibling = pinned.sibling
+        merged_pulls = () if sibling.is_unmerged else sibling.pull_numbers
+        history = await LibraryHistory.fetch(self.tester.parts, sibling.repository, sibling.remote, merged_pulls)
+        target = sibling.commit if pinned.pin.kind is PinKind.COMMIT else ""
+        return PinGoal(pinned, history, target, is_published=target in history.refs.values())
+
+
+async def _lacks_release(goal: PinGoal) -> bool:
+    return goal.pin.kind is PinKind.RELEASE and not await goal.history.list_releases(goal.pin)
+
+
+async def _add_commit(sibling: Sibling, scratch: str) -> Sibling:
+    """Return ``sibling`` with the files of ``scratch``. The same files give the same id, so their builds are reused."""
+    if scratch == sibling.commit:
+        return sibling
+    clone = sibling.clone
+    time = (await clone.git("log", "-1", "--format=%cI", sibling.commit)).strip()
+    identity = {"NAME": "ecos", "EMAIL": "ecos@localhost", "DATE": time}
+    variables = {f"GIT_{role}_{key}": value for role in ("AUTHOR", "COMMITTER") for key, value in identity.items()}
+    git = clone.git.in_folder(clone.path, **variables)
+    commit = await git("commit-tree", "--no-gpg-sign", "-p", sibling.commit, "-m", "Move pins", f"{scratch}^{{tree}}")
+    return replace(sibling, commit=commit.strip(), is_trial_merge=True)

@@ -1,0 +1,82 @@
+"""Says where a pin is to go, and lets a checkout find its library there."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.project_files import read_project_files
+from bot.runner.libraries.history import LibraryHistory
+from bot.runner.libraries.private import fetch_git_dependencies, serve_trial_merge
+from bot.runner.libraries.siblings import Sibling
+from bot.runner.libraries.stand_ins import PinnedSibling
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.parts import RunnerParts
+from bot.toolchains.tags import is_same_version
+from bot.toolchains.toolchain import MoveTarget, Pin
+from bot.vocabulary import PinKind
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class PinGoal:
+    """A pin with its target. ``pinned`` has the library as it is there."""
+
+    pinned: PinnedSibling
+    history: LibraryHistory
+    target: str
+    """A version or a commit. It is empty for a local build."""
+    is_published: bool = True
+    """False for a local build, and for a commit that only this machine has."""
+
+    @property
+    def pin(self) -> Pin:
+        return self.pinned.pin
+
+    @property
+    def follows_default_branch(self) -> bool:
+        return self.pin.ref in ("HEAD", self.pinned.sibling.remote.default_branch)
+
+    @property
+    def needs_no_change(self) -> bool:
+        """Whether each new installation gets the target already."""
+        if self.pin.current:
+            return self.is_target(self.pin.current)
+        return self.follows_default_branch
+
+    def is_target(self, version: str) -> bool:
+        if self.pin.kind is PinKind.COMMIT:
+            return bool(version) and self.target.startswith(version)
+        return is_same_version(version, self.target)
+
+    def describe_for_toolchain(self) -> MoveTarget:
+        return MoveTarget(
+            pin=self.pin,
+            library=self.pinned.library,
+            target=self.target,
+            follows_branch=self.follows_default_branch,
+            is_published=self.is_published,
+            sibling_name="" if self.target else self.pinned.sibling.name,
+        )
+
+
+async def gather_for_goals(
+    parts: RunnerParts, reader: str, head: CheckoutTarget, siblings: Sequence[Sibling], goals: Sequence[PinGoal]
+) -> Surroundings:
+    """Gather the surroundings in which git finds each of ``goals`` on its default branch. Raises Outage.
+
+    They have only the private dependencies that the readers of the repository ``reader`` may see.
+    """
+    base = head.base
+    files = await read_project_files(parts.workspaces.get_clone(base.remote).git, head.commit)
+    libraries = ((goal.pinned.sibling.remote, goal.pinned.library.files) for goal in goals)
+    dependencies = await fetch_git_dependencies(parts, reader, [(base.remote, files), *libraries])
+    for goal in goals:
+        if goal.pin.kind is PinKind.COMMIT:
+            dependencies = await serve_trial_merge(parts, dependencies, goal.pinned.sibling, as_default_branch=True)
+    return Surroundings(
+        files=files,
+        siblings=siblings,
+        stand_ins=(),
+        dependencies=dependencies,
+        commands_digest=parts.profile.digest_commands_for(base.repository),
+        has_wrapper=parts.profile.has_wrapper,
+    )

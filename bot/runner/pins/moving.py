@@ -1,0 +1,173 @@
+"""Moves all pins of a commit together, by running fixed commands in one fresh checkout."""
+
+import asyncio
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from bot.runner.agents import supervise
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
+from bot.runner.git.diff import read_diff
+from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.program import Git
+from bot.runner.git.project_files import read_project_files
+from bot.runner.libraries.stand_ins import fill_placeholders
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.pins.goals import PinGoal
+from bot.runner.pins.lock_patches import read_patched_locks
+from bot.runner.testing.commit_tests import CommitTester
+from bot.toolchains.project_command import ProjectCommand, list_root_commands
+from bot.toolchains.table import TOOLCHAINS, find_pins, list_install_variables, names_new_registry
+from bot.toolchains.toolchain import MoveRequest, PinMove, ProjectFiles
+
+
+class PinCommandFailed(Exception):
+    """A command has failed, and the log says why. ``command`` is empty if a bound of the project excludes a target."""
+
+    def __init__(self, command: str, output: str = "") -> None:
+        super().__init__(command)
+        self.command = command
+        self.output = output
+
+
+@dataclass(frozen=True, slots=True)
+class MovedPins:
+    """The result of a move."""
+
+    commit: str
+    """A scratch commit on top of the head, or the head itself if no file has changed."""
+    surroundings: Surroundings
+    """Those in which the set-up of ``commit`` finds the targets."""
+    moved: Sequence[PinGoal] = ()
+    unmovable: Sequence[PinGoal] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class PinMover:
+    """Moves pins on top of ``head``. Its methods raise PinCommandFailed, BuildFailed, Outage, OSError, CannotStart."""
+
+    tester: CommitTester
+    head: CheckoutTarget
+    surroundings: Surroundings
+    lock_patch: str = ""
+    """The changes to lock files with which a trial has passed."""
+    only_edits: bool = False
+    """Whether to leave the lock files outdated, since only the project's users read the result."""
+
+    async def move_pins(self, goals: Sequence[PinGoal]) -> MovedPins:
+        """Move the pins that can move. The log says why any other cannot."""
+        due = [goal for goal in goals if not goal.needs_no_change]
+        movable = [goal for goal in due if not self._log_refusal(self._find_refusal(goal))]
+        unchanged = MovedPins(self.head.commit, self.surroundings, unmovable=due)
+        if not movable:
+            return unchanged
+        result = await self._run_moves(movable)
+        if self._log_refusal(await self._check_commit(result)):
+            return unchanged
+        files = result.surroundings.files
+        moved = [goal for goal in result.moved if self.only_edits or not self._log_refusal(_check_arrival(goal, files))]
+        return replace(result, moved=moved, unmovable=[goal for goal in due if goal not in moved])
+
+    @property
+    def _git(self) -> Git:
+        return self.tester.parts.workspaces.get_clone(self.head.base.remote).git
+
+    def _log_refusal(self, reason: str) -> bool:
+        """Log why a pin stays, and return whether there is a ``reason``."""
+        if reason:
+            add_to_log(self.tester.log, f"{self.head.base.repository}: {reason}")
+        return bool(reason)
+
+    def _find_refusal(self, goal: PinGoal) -> str:
+        profile = self.tester.parts.profile
+        commands = profile.pin_commands_for(self.head.base.repository)
+        pin = goal.pin
+        if pin.is_indirect and goal.target:
+            return _explain_foreign_pin(goal)
+        if commands == () or not (commands or pin.toolchain):
+            return f"Move the pin of {pin.package} yourself, or give the profile {profile.name} a `pin`."
+        if commands and not goal.target:
+            return f"The profile's `pin` cannot be tried for {pin.package} before its release."
+        if not (commands or goal.follows_default_branch) and goal.history.is_lasting_branch(pin.ref):
+            return (
+                f"{pin.package} follows the branch {pin.ref}. Bring the work there, and renew the lock file yourself."
+            )
+        return ""
+
+    async def _run_moves(self, goals: Sequence[PinGoal]) -> MovedPins:
+        builds = [goal.pinned for goal in goals if not (goal.target or self.only_edits)]
+        surroundings = replace(self.surroundings, local_builds=builds)
+        async with self.tester.check_out(self.head, surroundings) as (checkout, job):
+            tried_locks = await read_patched_locks(checkout, self.lock_patch)
+            moves = [*self._plan_moves(goals, job.workspace, tried_locks)]
+            for move in moves:
+                if self._log_refusal(move.conflict):
+                    raise PinCommandFailed("", move.conflict)
+                await asyncio.to_thread(checkout.write_manifests, move.edits)
+                checkout.write_move_files({path: text.encode() for path, text in move.files.items()})
+            for move in () if self.only_edits else moves:
+                await self._run_commands(move, job)
+            move_files = await asyncio.to_thread(checkout.read_move_files)
+            commit = await checkout.commit_changes()
+        refusals = {package: reason for move in moves for package, reason in move.refusals.items()}
+        surroundings = replace(
+            surroundings,
+            files=await read_project_files(self._git, commit),
+            move_variables={name: value for move in moves for name, value in move.variables.items()},
+            move_files=move_files,
+        )
+        moved = [goal for goal in goals if not self._log_refusal(refusals.get(goal.pin.package, ""))]
+        return MovedPins(commit, surroundings, moved)
+
+    def _plan_moves(self, goals: Sequence[PinGoal], tree: Path, tried_locks: Mapping[str, str]) -> Iterator[PinMove]:
+        profile = self.tester.parts.profile
+        repository = self.head.base.repository
+        if own_commands := profile.pin_commands_for(repository):
+            for goal in goals:
+                values = {"package": goal.pin.package, "version": goal.target, "commit": goal.pinned.sibling.commit}
+                yield PinMove(commands=fill_placeholders(own_commands, values))
+            return
+        setup = list_root_commands(profile.setup_commands_for(repository))
+        for toolchain in TOOLCHAINS:
+            if targets := [goal.describe_for_toolchain() for goal in goals if goal.pin.toolchain == toolchain.name]:
+                yield toolchain.plan_moves(MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks))
+
+    async def _run_commands(self, move: PinMove, job: LaunchJob) -> None:
+        variables = list_install_variables(job.profile.setup_commands_for(job.repository))
+        commands = tuple(ProjectCommand(words, variables=variables) for words in move.commands)
+        job = replace(job, link=replace(job.link, variables={**job.link.variables, **move.variables}))
+        ending = await supervise.run_commands(job, "the pin command", commands)
+        if ending.kind != "exited":
+            raise PinCommandFailed(job.format_for_people(ending.command), ending.output)
+
+    async def _check_commit(self, result: MovedPins) -> str:
+        """Return why the result must not be published, if there is a reason."""
+        parts = self.tester.parts
+        diff = await read_diff(self._git, self.head.commit, result.commit)
+        problem = ""
+        if names_new_registry(self.surroundings.files, result.surroundings.files):
+            problem = (
+                "it has written a registry into the lock file that was not there, such as your mirror. "
+                "Add `--registry` with the lock file's registry to the install command of the profile's "
+                "`setup`, or move the pin yourself."
+            )
+        elif any(map(is_workflow_file, diff)):
+            problem = "it has changed a workflow"
+        elif all(goal.is_published for goal in result.moved):  # Only a trial has others, with local addresses.
+            rules = PublishRules(parts.gather_secrets(), parts.profile.allow)
+            findings = await check_changes(self._git, {self.head.commit: diff}, {}, rules)
+            problem = describe_findings(findings, rules.secrets)
+        return problem and f"The result of the pin command is not published: {problem}"
+
+
+def _check_arrival(goal: PinGoal, files: ProjectFiles) -> str:
+    """Return why ``files`` lack the target of ``goal`` after its move, if they are known to."""
+    pins = find_pins(files, goal.pinned.library) if goal.target else []
+    versions = (pin.current for pin in pins if (pin.package, pin.kind) == (goal.pin.package, goal.pin.kind))
+    return _explain_foreign_pin(goal) if any(version and not goal.is_target(version) for version in versions) else ""
+
+
+def _explain_foreign_pin(goal: PinGoal) -> str:
+    return f"Another package chooses the version of {goal.pin.package}. Move the pin in that package first."

@@ -1,0 +1,129 @@
+"""Tries the moves of a pull request's pins with the real installer, before anything is merged. Nothing is pushed."""
+
+import re
+from dataclasses import dataclass, replace
+
+from bot.features.runs.pin_arguments import LockPatches
+from bot.record.pins import PinTrial
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.trial_merge import try_merge
+from bot.runner.libraries.builds import BuildFailed
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.pins.combination import Combination, CombinationBuilder
+from bot.runner.pins.findings import describe_trial
+from bot.runner.pins.lock_patches import build_lock_patch
+from bot.runner.pins.moving import PinCommandFailed
+from bot.runner.testing.baselines import Baseline
+from bot.runner.testing.judging import CommitJudge
+from bot.runner.testing.wording import describe_new_failures
+
+_OUTAGE_PATTERN = re.compile(
+    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC|E5\d\d|E429|ERR_PNPM_FETCH_(?:5\d\d|429))\b"
+    r"|(?i:connection (?:refused|reset|timed out)|operation timed out|read timed out|i/o timeout|no space left"
+    r"|could(?:n't| not) (?:resolve host|connect)|name resolution|no such host|dns error|error sending request"
+    r"|network is unreachable|failed to establish a new connection|too many 5\d\d error|returned error: 5\d\d"
+    r"|internal server error|bad gateway|service unavailable|gateway time-?out|too many requests)"
+)
+
+
+class TrialFailed(Exception):
+    """The moved pins cannot be installed, or fail the tests. ``names`` are the failed commands or tests."""
+
+    def __init__(self, names: list[str], evidence: str) -> None:
+        super().__init__(evidence)
+        self.names = names
+        self.evidence = evidence
+
+
+class TrialInterrupted(Exception):
+    """A command of the trial has failed for a reason that no change of the work would mend."""
+
+
+def is_outage(output: str) -> bool:
+    """Return whether an installer with this ``output`` has failed for its network, its registry or the disk."""
+    return _OUTAGE_PATTERN.search(output) is not None
+
+
+@dataclass(frozen=True, slots=True)
+class PinTrialRun:
+    """One trial. Its methods raise TrialFailed, TrialInterrupted, Outage, OSError and CannotStart."""
+
+    judge: CommitJudge
+    """The judge that has accepted the work, merged into its base, with stand-ins."""
+    head: str
+    """The commit on which the real move will be made."""
+    earlier: LockPatches = LockPatches()
+    """Those of the last trial, so that a new one shows the same packages if it can."""
+
+    async def run(self) -> tuple[PinTrial, LockPatches]:
+        """Try it with all pins moved. If some need a person, also try it with those as they are."""
+        builder = self._make_builder(keeps_unreleased=False)
+        moved = await self._try_combination(builder, self.earlier.all_moved)
+        needs_person = builder.needs_release or builder.needs_move_by_hand
+        kept = await self._try_old_pins() if needs_person else None
+        trial = await describe_trial(self.judge.tester.parts, builder.head, moved, kept)
+        if needs_person:
+            trial = replace(trial, do_old_pins_pass=kept is not None)
+        return trial, LockPatches(await self._build_patch(moved), await self._build_patch(kept) if kept else "")
+
+    async def try_all_moves(self) -> None:
+        await self._try_combination(self._make_builder(keeps_unreleased=False), "")
+
+    async def _try_old_pins(self) -> Combination | None:
+        add_to_log(self.judge.tester.log, "=== once more with the old pins that need a person. This may fail.")
+        try:
+            return await self._try_combination(self._make_builder(keeps_unreleased=True), self.earlier.some_kept)
+        except TrialFailed:
+            return None
+
+    def _make_builder(self, *, keeps_unreleased: bool) -> CombinationBuilder:
+        judge = self.judge
+        head = replace(judge.target, commit=self.head)
+        return CombinationBuilder(judge.tester, head, judge.surroundings, keeps_unreleased)
+
+    async def _try_combination(self, builder: CombinationBuilder, lock_patch: str) -> Combination:
+        try:
+            combination = await builder.build(lock_patch)
+            move = combination.move
+            # With a pin that could not move, a failure would say nothing against the work.
+            if builder.keeps_unreleased or not builder.needs_move_by_hand:
+                await self._test(move.commit, move.surroundings)
+        except PinCommandFailed as failure:
+            raise self._blame_command(failure.command, failure.output) from None
+        except BuildFailed as error:
+            raise self._blame_command(error.failure.label, error.failure.output) from None
+        return combination
+
+    async def _test(self, commit: str, surroundings: Surroundings) -> None:
+        judge = self.judge
+        base = judge.target.base
+        merged = await try_merge(judge.tester.parts.workspaces, base, [commit])
+        if merged is None:
+            reason = f"The moved pins have a conflict with {base.branch}, which must be merged in first."
+            add_to_log(judge.tester.log, reason)
+            raise TrialFailed(["git merge"], reason)
+        judgement = await replace(
+            judge,
+            target=replace(judge.target, commit=merged),
+            surroundings=surroundings,
+            other_baselines=(*judge.other_baselines, self._prepare_work_with_stand_ins),
+        ).judge()
+        if failure := judgement.run.set_up_failure:
+            raise self._blame_command(failure.label, failure.output)
+        if new_failures := judgement.comparison.new_failures:
+            raise TrialFailed(judgement.name_new_failures(), describe_new_failures(new_failures))
+
+    async def _prepare_work_with_stand_ins(self) -> Baseline:
+        judge = self.judge
+        return Baseline(judge.tester, judge.target, judge.surroundings, "the work with its stand-ins")
+
+    def _blame_command(self, command: str, output: str) -> Exception:
+        if is_outage(output) or self.judge.surroundings.find_unreadable_dependency(output):
+            return TrialInterrupted(f"`{command}` cannot get its packages now")
+        return TrialFailed([command], f"$ {command}\n{output}") if command else TrialFailed([], output)
+
+    async def _build_patch(self, combination: Combination) -> str:
+        parts = self.judge.tester.parts
+        git = parts.workspaces.get_clone(self.judge.target.base.remote).git
+        patch = await build_lock_patch(git, self.head, combination.move.commit)
+        return patch if parts.gather_secrets().mask(patch) == patch else ""
