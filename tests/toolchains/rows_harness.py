@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.toolchains.lock_files import is_lock_file
+from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
 from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, ProjectFiles, StandIn
@@ -176,14 +177,27 @@ class Workbench:
             for files in (before, after)
         )
 
+    def move_as_tried(self, targets: Sequence[MoveTarget], tried: ProjectFiles) -> ProjectFiles:
+        """Move the pins, and return the changed files. Apart from the libraries, all must be as in ``tried``."""
+        shown = list_package_changes(self.read_files(self.locate("app")), tried)
+        before, after = self.move_together(targets, tried)
+        libraries = {target.pin.package for target in targets}
+        assert {change.package for change in list_package_changes(before, after) ^ shown} <= libraries
+        assert get_toolchain(targets[0].pin.toolchain).moves_only_pins(before, after, libraries)
+        self.test_fresh_checkout()
+        return after
+
     def move_and_test(self, target: str, name: str = "lib") -> tuple[ProjectFiles, ProjectFiles]:
         """Move the pin. It must reach ``target``, pass the guard, and pass the tests in a fresh checkout."""
         before, after = self.move(target, name)
         pins = self.find_pins(name)
         assert all(target.startswith(pin.current) for pin in pins)
         assert get_toolchain(pins[0].toolchain).moves_only_pins(before, after, [pin.package for pin in pins])
+        self.test_fresh_checkout()
+        return before, after
+
+    def test_fresh_checkout(self) -> None:
         tree = self.check_out()
         for command in (*self.kit.setup, *self.kit.test):
             self.kit.run(tree, *command)
         assert self.kit.run(tree, "git", "status", "--porcelain") == ""
-        return before, after

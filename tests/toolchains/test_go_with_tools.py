@@ -1,7 +1,11 @@
 """The harder links and moves of Go, with the real tool."""
 
+from dataclasses import replace
+
 import pytest
 
+from bot.toolchains.go.row import Go
+from bot.toolchains.toolchain import MoveTarget
 from tests.toolchains.kits.go import DOUBLE, HALF, MODULE, GoKit, format_module, format_test
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.rows_harness import Workbench
@@ -35,9 +39,8 @@ def test_second_major_version_with_a_new_dependency_and_a_later_go_is_linked_and
         "example.test/divide", "1.0.0", {"go.mod": format_module("example.test/divide"), "divide.go": DIVIDE}
     )
     manifest = format_module(module, "require example.test/divide v1.0.0")
-    if folder == ".":
-        manifest = manifest.replace("go 1.21", "go 1.22.0")
-    else:
+    manifest = manifest.replace("go 1.21", "go 1.22.0")
+    if folder != ".":
         bench.commit("app", {"go.work": "go 1.21\n\nuse ./member\n"})
         bench.kit.test = (("go", "test", "-vet=off", "./member/..."),)
     seed_app(bench, folder, module, f"require {module} v2.0.0")
@@ -45,10 +48,12 @@ def test_second_major_version_with_a_new_dependency_and_a_later_go_is_linked_and
     bench.commit("lib", files)
 
     bench.test_with_link("lib")
+    tried = bench.try_moves(bench.list_targets(""))
 
     bench.kit.publish(module, "2.1.0", files)
     bench.kit.publish(module, "2.2.0", files)
-    bench.move_and_test("2.1.0")
+    bench.move_as_tried(bench.list_targets("2.1.0"), tried)
+    assert bench.find_pin().current == "2.1.0"
 
 
 @pytest.mark.long
@@ -61,6 +66,7 @@ def test_fork_that_replaces_its_original_is_linked_and_moved(bench):
     bench.commit("lib", files | {"half.go": HALF})
 
     bench.test_with_link("lib")
+    bench.try_moves(bench.list_targets(""))
 
     bench.kit.publish(fork, "1.1.0", files | {"half.go": HALF})
     bench.move_and_test("1.1.0")
@@ -74,6 +80,7 @@ def test_vendored_library_is_linked_and_vendored_again_by_the_move(bench):
     bench.commit("lib", bench.kit.library_change)
 
     bench.test_with_link("lib")
+    bench.try_moves(bench.list_targets(""))
 
     bench.kit.release(bench.locate("lib"))
     bench.move("1.1.0")
@@ -90,3 +97,44 @@ def test_new_dependency_of_a_library_comes_from_where_the_project_replaces_it(be
     bench.commit("lib", {"go.mod": format_module(MODULE, f"require {divide} v1.0.0"), "lib.go": HALF_BY_DIVIDE})
 
     bench.test_with_link("lib")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_tagged", [False, True])
+def test_commit_that_no_proxy_has_is_tried_and_leaves_no_trace_in_the_move(bench, is_tagged):
+    first = bench.commit("lib", {"go.mod": format_module(MODULE), "lib.go": DOUBLE})
+    with bench.add_variables({"GOPRIVATE": MODULE}):
+        seed_app(bench, ".", MODULE, f"require {MODULE} {first}")
+    scratch = bench.commit("lib", {"half.go": HALF})
+
+    tried = bench.try_moves(bench.list_targets(scratch, is_published=False))
+
+    merged = bench.commit("lib", {})
+    if is_tagged:
+        bench.kit.run(bench.locate("lib"), "git", "tag", "v1.1.0")
+    with bench.add_variables({"GOPRIVATE": MODULE}):
+        after = bench.move_as_tried(bench.list_targets(merged), tried)
+    assert bench.find_pin().current == ("1.1.0" if is_tagged else merged[:12])
+    assert scratch[:12] not in str(after.texts)
+
+
+@pytest.mark.long
+def test_module_in_a_subfolder_that_another_library_newly_requires_is_tried_and_moved(bench):
+    divide = "example.test/base/divide"
+    files = {"go.mod": format_module(divide), "divide.go": DIVIDE}
+    bench.kit.publish(divide, "1.0.0", files | {"divide.go": "package divide\n"})
+    bench.commit("base", {f"divide/{path}": text for path, text in files.items()})
+    bench.seed()
+    half = HALF_BY_DIVIDE.replace("example.test/divide", divide)
+    bench.commit("lib", {"go.mod": format_module(MODULE, f"require {divide} v1.0.0"), "half.go": half})
+    base = bench.read_library("base")
+    (pin,) = Go().find_required_pins(bench.read_library("lib").files, "", base)
+    indirect = MoveTarget(replace(pin, is_indirect=True), base, "", sibling_name="base")
+
+    tried = bench.try_moves([*bench.list_targets(""), indirect])
+
+    bench.kit.publish(divide, "1.1.0", files)
+    bench.commit("lib", {"go.mod": format_module(MODULE, f"require {divide} v1.1.0"), "VERSION": "1.1.0"})
+    bench.kit.release(bench.locate("lib"))
+    bench.move_as_tried([*bench.list_targets("1.1.0"), replace(indirect, target="1.1.0")], tried)
+    bench.test_with_link("base")

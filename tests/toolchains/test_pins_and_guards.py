@@ -1,11 +1,14 @@
 """What the rows of submodules, Go and cargo read from files, write into them, and let pass as a move."""
 
+from pathlib import PurePath
+
 import pytest
 
-from bot.toolchains.cargo.manifest import raise_lower_bound
+from bot.toolchains.cargo.versions import raise_lower_bound
+from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.submodules import Submodule, list_submodules
-from bot.toolchains.table import find_pin, get_toolchain
-from bot.toolchains.toolchain import Library, Pin, ProjectFiles
+from bot.toolchains.table import find_pins, get_toolchain
+from bot.toolchains.toolchain import Library, MoveRequest, MoveTarget, Pin, ProjectFiles
 from bot.vocabulary import PinKind
 
 OLD = "a" * 40
@@ -23,6 +26,12 @@ LIBRARY = Library(
 )
 
 
+def plan_moves(texts, target, library=LIBRARY, **options):
+    files = build_files(texts)
+    targets = [MoveTarget(pin, library, target, **options) for pin in find_pins(files, library)]
+    return get_toolchain(targets[0].pin.toolchain).plan_moves(MoveRequest(PurePath("app"), files, (), targets))
+
+
 def require(version, rest=""):
     return {"go.mod": f"module app\nrequire (\n\t{MODULE} {version} // indirect\n)\n{rest}"}
 
@@ -35,12 +44,12 @@ def add_submodule(address, path="vendor/lib"):
     ("texts", "expected"),
     [
         (require("v2.0.0+incompatible"), Pin("go", MODULE, PinKind.RELEASE, "2.0.0")),
-        (require(f"v1.0.1-0.20240101000000-{OLD[:12]}"), Pin("go", MODULE, PinKind.COMMIT, OLD[:12])),
+        (require(f"v1.0.1-0.20240101000000-{OLD[:12]}"), Pin("go", MODULE, PinKind.COMMIT, OLD[:12], ref=OLD[:12])),
         (require("v1.0.0", f"replace {MODULE} => ../lib"), None),
         (require("v1.0.0", f"replace {MODULE} => github.com/other/lib v1.0.0"), None),
         (
             {"Cargo.toml": '[dependencies]\nmaths = { package = "lib", version = "1" }'},
-            Pin("cargo", "lib", PinKind.RELEASE),
+            Pin("cargo", "lib", PinKind.RELEASE, "1.0.0"),
         ),
         ({"Cargo.toml": '[dependencies]\nlib = { path = "../lib", version = "1" }'}, None),
         (add_submodule("../lib.git"), Pin("submodules", "vendor/lib", PinKind.COMMIT, OLD)),
@@ -50,7 +59,9 @@ def add_submodule(address, path="vendor/lib"):
     ],
 )
 def test_pin_is_found_only_for_the_library_and_with_a_safe_name(texts, expected):
-    assert find_pin(build_files(texts, {"vendor/lib": OLD, "--force": OLD}), LIBRARY) == expected
+    assert find_pins(build_files(texts, {"vendor/lib": OLD, "--force": OLD}), LIBRARY) == (
+        [expected] if expected else []
+    )
 
 
 def test_submodules_are_listed_despite_quotes_comments_and_other_sections():
@@ -87,7 +98,7 @@ def test_cargo_git_pin_moves_in_each_layout_and_gets_no_lock_file(old, new):
     before = build_files({"Cargo.toml": old})
     cargo = get_toolchain("cargo")
 
-    move = cargo.plan_move(before, find_pin(before, LIBRARY), NEW)
+    move = plan_moves(before.texts, NEW)
 
     assert (move.edits, move.commands) == ({"Cargo.toml": new}, ())
     assert cargo.moves_only_pins(before, build_files(move.edits), ["lib"])
@@ -119,7 +130,13 @@ MOVES = {
 
 
 def is_accepted(row, after, packages=("lib",)):
-    return get_toolchain(row).moves_only_pins(build_files(MOVES[row][0]), build_files(after), packages)
+    """Return whether the row accepts ``after``, and shows no more in it than in the tried move of ``lib``."""
+    before, tried, moved = map(build_files, (*MOVES[row], after))
+    shown = {change for change in list_package_changes(before, tried) if change.package != "lib"}
+    return get_toolchain(row).moves_only_pins(before, moved, packages) and all(
+        change in shown or (change.package in packages and not change.has_new_source)
+        for change in list_package_changes(before, moved)
+    )
 
 
 @pytest.mark.parametrize("row", MOVES)
@@ -142,13 +159,25 @@ def test_guard_accepts_a_move_only_for_its_package_and_with_the_same_well_formed
         ("cargo", 'other = "3"', 'other = "3"\n[package]\nbuild = "else.rs"'),
         ("cargo", 'registry.test/"\nchecksum = "hash-lib', 'elsewhere.test/"\nchecksum = "hash-lib'),
         ("cargo", 'registry.test/"\nchecksum = "hash-added', 'elsewhere.test/"\nchecksum = "hash-added'),
-        ("cargo", "['added']", "[]"),
+        ("cargo", "hash-added", "hash-changed"),
+        (
+            "cargo",
+            '"1.1.0"\nsource = "sparse+https://registry.test/"\nchecksum = "',
+            '"1.0.0"\nsource = "sparse+https://registry.test/"\nchecksum = "new-',
+        ),
+        (
+            "cargo",
+            'sparse+https://registry.test/"\nchecksum = "hash-lib',
+            'git+https://registry.test/#main"\nchecksum = "hash-lib',
+        ),
+        ("cargo", '[[package]]\nname = "app"', '[root]\nname = "app"'),
         ("go", "other v1.3.0\n", "other v1.4.0\n"),
         ("go", "shared v1.4.0", "shared v1.3.0"),
-        ("go", "added v1.5.0 // indirect", "added v1.5.0"),
+        ("go", "added v1.5.0", "added v1.6.0"),
         ("go", "go 1.21", "go 1.21\nreplace lib => ../lib"),
-        ("go", "go 1.21", "go 1.22\ngodebug tlsrsakex=1"),
-        ("go", "lib v1.1.0\n", "lib v1.0.0\n"),
+        ("go", "go 1.21", "go 1.21\ngodebug tlsrsakex=1"),
+        ("go", "go 1.21", "go 1.25"),
+        ("go", "go 1.21", "go 1.21\ntoolchain go1.25.1"),
     ],
 )
 def test_guard_refuses_a_move_with_one_more_change(row, old, new):
@@ -157,14 +186,64 @@ def test_guard_refuses_a_move_with_one_more_change(row, old, new):
     assert not is_accepted(row, spoiled)
 
 
-def test_go_guard_accepts_a_later_go_only_with_a_moved_pin():
-    def raise_go(texts):
-        return texts | {"go.mod": texts["go.mod"].replace("go 1.21", "go 1.25\ntoolchain go1.25.1")}
+@pytest.mark.parametrize(("new", "expected"), [("fork v1.1.0", True), ("else v1.1.0", False), ("fork main", False)])
+def test_go_guard_lets_a_fork_change_only_its_version(new, expected):
+    before, after = (build_files(require("v1.0.0", f"replace {MODULE} => {fork}")) for fork in ("fork v1.0.0", new))
+    assert get_toolchain("go").moves_only_pins(before, after, [MODULE]) is expected
 
-    unmoved, moved = map(raise_go, MOVES["go"])
 
-    assert is_accepted("go", moved)
-    assert not is_accepted("go", unmoved)
+def test_go_module_that_the_workspace_replaces_is_refused():
+    move = plan_moves(require("v1.0.0") | {"go.work": f"use .\nreplace {MODULE} => {MODULE} v1.0.1"}, "1.1.0")
+    assert ([*move.refusals], move.commands) == ([MODULE], ())
+
+
+def build_crate(version):
+    return Library("acme/lib", build_files({"Cargo.toml": f'[package]\nname = "lib"\nversion = "{version}"'}))
+
+
+@pytest.mark.parametrize("target", ["", "1.1.2"])
+@pytest.mark.parametrize(
+    ("requirement", "is_conflict"), [(">=1, <1.1", True), ("<=1.1.1", True), ("<=1.1", False), ("=1.0.0", False)]
+)
+def test_cargo_upper_bound_that_excludes_a_release_or_local_build_is_a_conflict(target, requirement, is_conflict):
+    move = plan_moves({"Cargo.toml": f'[dependencies]\nlib = "{requirement}"'}, target, build_crate("1.1.2"))
+    assert bool(move.conflict) is is_conflict
+    assert "path" not in move.edits.get("Cargo.toml", "")
+
+
+def test_local_crate_counts_as_the_next_release_unless_its_version_is_too_low():
+    texts = {"Cargo.toml": '[dependencies]\nlib = ">=1.0.0, <=1.0.0"'}
+    assert "excludes its next release" in plan_moves(texts, "", build_crate("1.0.0")).conflict
+    assert [*plan_moves(texts, "", build_crate("0.0.0")).refusals] == ["lib"]
+
+
+def test_cargo_requirement_that_follows_a_branch_has_nothing_to_move_without_a_lock_file():
+    move = plan_moves({"Cargo.toml": f"[dependencies]\nlib = {{ {ADDRESS} }}"}, NEW, follows_branch=True)
+    assert (move.edits, move.commands) == ({}, ())
+
+
+@pytest.mark.parametrize(("section", "expected"), [("dependencies", ["v1"]), ("dev-dependencies", [])])
+def test_crate_passes_on_an_inherited_dependency_but_none_for_development(section, expected):
+    texts = {
+        "Cargo.toml": f'[workspace.dependencies]\nlib = {{ {ADDRESS}, tag = "v1" }}',
+        "middle/Cargo.toml": f'[package]\nname = "middle"\n[{section}]\nlib.workspace = true',
+    }
+    assert [
+        pin.ref for pin in get_toolchain("cargo").find_required_pins(build_files(texts), "middle", LIBRARY)
+    ] == expected
+
+
+def test_copies_of_foreign_packages_in_a_library_are_no_pins():
+    copies = build_files({f"third_party/lib/{path}": text for path, text in LIBRARY.files.texts.items()})
+    files = build_files(require("v1.0.0") | {"Cargo.toml": '[dependencies]\nlib = "1"'})
+    assert len(find_pins(files, LIBRARY)) == 2
+    assert find_pins(files, Library("acme/other", copies)) == []
+
+
+def test_cargo_git_requirement_is_listed_without_credentials():
+    text = '[dependencies]\nlib = { git = "https://ada:secret@git.test/a/b/c", tag = "v1" }'
+    (package,) = get_toolchain("cargo").list_packages("Cargo.toml", text)
+    assert (package.version, package.source) == ("v1", "https://git.test/a/b/c")
 
 
 @pytest.mark.parametrize(

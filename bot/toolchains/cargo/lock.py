@@ -1,80 +1,106 @@
 """Reads ``Cargo.lock``, and compares two versions of it."""
 
-import json
+import hashlib
 import re
-from collections.abc import Collection
+from dataclasses import dataclass
+from urllib.parse import unquote
 
-from bot.toolchains.git_addresses import parse_git_address
-from bot.toolchains.lock_graph import Dependency, LockedPackage, LockGraph, changes_only_needed
-from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys, parse_toml
+from bot.toolchains.git_addresses import is_commit_id, parse_git_address
+from bot.toolchains.toolchain import ResolvedPackage
+from bot.toolchains.unchecked import as_list, as_table, get_text, omit_keys, parse_toml
 
-_DEFAULT_REGISTRY = "registry+https://github.com/rust-lang/crates.io-index"
+LOCK_FILE = "Cargo.lock"
 
 
-def read_graph(lock: Table) -> LockGraph:
-    entries = [as_table(entry) for entry in as_list(lock.get("package"))]
-    entries_by_name: dict[str, list[Table]] = {}
-    for entry in entries:
-        entries_by_name.setdefault(get_text(entry, "name"), []).append(entry)
+@dataclass(frozen=True, slots=True)
+class LockEntry:
+    """One version of a crate. cargo ignores an entry that no manifest asks for."""
 
-    def resolve(reference: str) -> Dependency:
-        # A reference has the version and the source only if the name is not enough.
-        name, version, source, *_ = (*reference.split(" "), "", "")
-        candidates = (
-            _identify(entry)
-            for entry in entries_by_name.get(name, ())
-            if version in ("", entry.get("version")) and get_text(entry, "source").startswith(source.strip("()"))
+    name: str
+    version: str
+    source: str
+    """The registry, or ``git+ADDRESS?KIND=REF#COMMIT``. It is empty for a folder."""
+    checksum: str = ""
+
+    @property
+    def id(self) -> str:
+        return f"{self.name} {self.version} ({self.source})"
+
+    @property
+    def is_from_registry(self) -> bool:
+        return self.source.startswith(("registry+", "sparse+"))
+
+    @property
+    def is_from_git(self) -> bool:
+        return self.source.startswith("git+")
+
+    @property
+    def requested_source(self) -> str:
+        """The source without the locked commit."""
+        return self.source.partition("#")[0]
+
+    @property
+    def commit(self) -> str:
+        return self.source.partition("#")[2]
+
+    @property
+    def ref(self) -> str:
+        return unquote(self.requested_source.partition("?")[2].partition("=")[2]) or "HEAD"
+
+    def is_from_repository(self, repository: str) -> bool:
+        address = parse_git_address(self.requested_source.partition("?")[0])
+        return address is not None and address.repository == repository.lower()
+
+
+def list_entries(text: str) -> list[LockEntry]:
+    return [
+        LockEntry(**{key: get_text(as_table(entry), key) for key in ("name", "version", "source", "checksum")})
+        for entry in as_list(parse_toml(text).get("package"))
+    ]
+
+
+def list_direct_entries(text: str) -> list[LockEntry]:
+    """List the entries on which the project's own crates depend."""
+    own = [entry for entry in map(as_table, as_list(parse_toml(text).get("package"))) if "source" not in entry]
+    references = {str(reference) for entry in own for reference in as_list(entry.get("dependencies"))}
+    # A reference has the version and the source only if the name is not enough.
+    return [
+        entry
+        for entry in list_entries(text)
+        if references
+        & {entry.name, f"{entry.name} {entry.version}", f"{entry.name} {entry.version} ({entry.requested_source})"}
+    ]
+
+
+def describe_source(source: str) -> str:
+    """Return the registry or repository in ``source``, without its ref and credentials."""
+    address = re.split("[?#]", source)[0]
+    if repository := parse_git_address(address):
+        return str(repository)
+    return re.sub(r"^(?:git|registry|sparse)\+|(?<=://)[^/]*@", "", address)
+
+
+def list_locked_packages(text: str) -> set[ResolvedPackage]:
+    return {
+        ResolvedPackage(
+            name=entry.name,
+            version=entry.commit if entry.is_from_git else entry.version,
+            source=describe_source(entry.source),
+            digest=entry.checksum and hashlib.sha256(entry.checksum.encode()).hexdigest()[:16],
         )
-        return Dependency(name, next(candidates, LockedPackage(name, version, "missing")))
-
-    graph = LockGraph(registries={_DEFAULT_REGISTRY})
-    for entry in entries:
-        package = _identify(entry)
-        content = json.dumps(omit_keys(entry, ("dependencies", "source")), sort_keys=True, default=str)
-        graph.add(package, content, map(resolve, map(str, as_list(entry.get("dependencies")))))
-        if is_from_registry(package):
-            graph.registries.add(package.source)
-    return graph
+        for entry in list_entries(text)
+        if entry.source
+    }
 
 
-def _identify(entry: Table) -> LockedPackage:
-    name = get_text(entry, "name")
-    source = get_text(entry, "source")
-    if address := parse_git_address(re.split("[?#]", source)[0]):
-        return LockedPackage(name, source.partition("#")[2], f"git {address}")
-    return LockedPackage(name, get_text(entry, "version"), source)
-
-
-def is_from_registry(package: LockedPackage) -> bool:
-    return package.source.startswith(("registry+", "sparse+"))
-
-
-def is_from_repository(package: LockedPackage, repository: str) -> bool:
-    return package.source.startswith("git ") and package.source.endswith(f"/{repository.lower()}")
-
-
-def draft_entry(text: str, crate: str, old: str, new: str) -> str:
-    """Return a lock file in which ``crate`` has the version ``new``, for ``cargo update --precise`` to complete.
-
-    cargo would ignore ``--precise`` for a locked version that the manifest no longer allows.
-    """
-    locked = [package for package in read_graph(parse_toml(text)).contents if is_from_registry(package)]
-    if any((package.name, package.version) == (crate, new) for package in locked):
-        return text
-    # cargo raises only what the entry depends on, and only if it must. The new version may need any crate.
-    others = [f"{package.name} {package.version} ({package.source})" for package in locked if package.name != crate]
-    entry = (
-        rf'(name = "{re.escape(crate)}"\s+version = )"{re.escape(old)}"(\s+source = "[^"]*")'
-        r'(?:\s+checksum = "\w*")?(?:\s+dependencies = \[[^]]*\])?'
-    )
-    text = re.sub(entry, lambda match: f'{match[1]}"{new}"{match[2]}\ndependencies = {json.dumps(others)}', text)
-    return text.replace(f'"{crate} {old}"', f'"{crate} {new}"')
-
-
-def moves_only_in_lock(before: Table, after: Table, crates: Collection[str]) -> bool:
-    """Return whether two lock files differ only in what new versions of ``crates`` need."""
+def changes_only_entries(before: str, after: str) -> bool:
+    """Return whether two lock files differ only in their format and entries, and each version keeps its checksum."""
+    old_rest, new_rest = (omit_keys(parse_toml(text), ("package", "version")) for text in (before, after))
+    checksums = {entry.id: entry.checksum for entry in list_entries(before)}
+    entries = list_entries(after)
     return (
-        "package" in before
-        and omit_keys(before, ("package",)) == omit_keys(after, ("package",))
-        and changes_only_needed(read_graph(before), read_graph(after), crates)
+        bool(checksums and entries)
+        and old_rest == new_rest
+        and all(checksums.get(entry.id, entry.checksum) == entry.checksum for entry in entries)
+        and all(is_commit_id(entry.commit) for entry in entries if entry.is_from_git)
     )

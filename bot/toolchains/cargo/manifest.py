@@ -1,24 +1,22 @@
 """Reads and edits ``Cargo.toml``."""
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, MutableMapping
 from copy import deepcopy
 from dataclasses import dataclass
+from typing import Any
 
-from bot.toolchains.git_addresses import GitAddress, is_commit_id, parse_git_address
+import tomlkit
+from tomlkit.exceptions import TOMLKitError
+
+from bot.toolchains.cargo.versions import raise_lower_bound
+from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_toml
 
+MANIFEST = "Cargo.toml"
 _SECTIONS = ("dependencies", "dev-dependencies", "build-dependencies")
 _REFERENCE_KEYS = ("rev", "tag", "branch")
-_SETTING_PATTERN = re.compile(
-    r"""(?<![\w.-]) (?P<prefix>(?:[\w-]+\.)*) (?:[\w-]+|"[\w-]+") (?P<sign>[ \t]*=[ \t]*)
-        (?P<quote>["']) (?P<value>[^"'\n]*) (?P=quote)""",
-    re.VERBOSE,
-)
-_LOWER_BOUND_PATTERN = re.compile(
-    r"(?P<start>(?:^|,)\s*)(?P<operator>(?:\^|~|>=?|=)?\s*)"
-    r"(?P<numbers>\d+(?:\.\d+){0,2})(?P<wildcard>(?:\.[*xX])*)(?:[-+][\w.+-]+)?"
-)
+_MARKER = "ecos-moved-reference"
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,12 +33,20 @@ class Declaration:
         return get_text(self.settings, "package") or self.keys[-1]
 
     @property
-    def address(self) -> GitAddress | None:
-        return parse_git_address(get_text(self.settings, "git"))
+    def requirement(self) -> str:
+        return get_text(self.settings, "version")
+
+    @property
+    def ref(self) -> str:
+        return next((get_text(self.settings, key) for key in _REFERENCE_KEYS if key in self.settings), "HEAD")
 
     @property
     def is_from_registry(self) -> bool:
         return "version" in self.settings and not self.settings.keys() & {"git", "path"}
+
+    def is_from_repository(self, repository: str) -> bool:
+        address = parse_git_address(get_text(self.settings, "git"))
+        return address is not None and address.repository == repository.lower()
 
 
 def list_declarations(manifest: Table) -> list[Declaration]:
@@ -53,29 +59,8 @@ def list_declarations(manifest: Table) -> list[Declaration]:
     return [
         Declaration((*place, name), {"version": value} if isinstance(value, str) else as_table(value))
         for place in places
-        for name, value in _find_table(manifest, place).items()
+        for name, value in as_table(manifest, *place).items()
     ]
-
-
-def _find_table(manifest: Table, keys: tuple[str, ...]) -> Table:
-    for key in keys:
-        manifest = as_table(manifest.get(key))
-    return manifest
-
-
-def raise_lower_bound(requirement: str, version: str) -> str:
-    """Return ``requirement`` with its lower bound at ``version``."""
-    match = _LOWER_BOUND_PATTERN.search(requirement)
-    if match is None:
-        return requirement
-    operator = match["operator"]
-    has_minor = "." in match["numbers"]
-    if operator.strip() == ">":
-        operator = operator.replace(">", ">=")
-    elif (match["wildcard"] and not operator) or (operator.strip() == "~"):
-        operator = "~" if has_minor else ""  # as `1.0.*`, `1.*` and `~1` mean
-    start = requirement[: match.end("start")]
-    return f"{start}{operator}{version.partition('+')[0]}{requirement[match.end() :]}"
 
 
 def _move_settings(declaration: Declaration, target: str) -> Table:
@@ -90,7 +75,7 @@ def _move_settings(declaration: Declaration, target: str) -> Table:
 
 def _replace_settings(manifest: Table, declaration: Declaration, settings: Table) -> Table:
     copy = deepcopy(manifest)
-    section = _find_table(copy, declaration.keys[:-1])
+    section = as_table(copy, *declaration.keys[:-1])
     assert isinstance(section, dict)
     name = declaration.keys[-1]
     section[name] = settings["version"] if isinstance(section[name], str) else settings
@@ -102,25 +87,46 @@ def move_declaration(text: str, declaration: Declaration, target: str) -> str:
     settings = _move_settings(declaration, target)
     if settings == declaration.settings:
         return text
-    expected = _replace_settings(parse_toml(text), declaration, settings)
-    # TOML has many ways to write one table. So each likely edit is tried, and the parser says which is right.
-    edits = _iter_edits(text, declaration.settings, settings)
-    return next((edit for edit in edits if parse_toml(edit) == expected), text)
+    body = text.removeprefix("\ufeff")
+    try:
+        return text.removesuffix(body) + _write_settings(body, declaration, settings)
+    except TOMLKitError:
+        return text
 
 
-def _iter_edits(text: str, old: Table, new: Table) -> Iterator[str]:
-    line_end = "\r\n" if "\r\n" in text else "\n"
-    for match in _SETTING_PATTERN.finditer(text):
-        if match["value"] not in old.values():
-            continue
-        if "rev" not in new:
-            yield f"{text[: match.start('value')]}{new['version']}{text[match.end('value') :]}"
-            continue
-        reference = f"{match['prefix']}rev{match['sign']}{match['quote']}{new['rev']}{match['quote']}"
-        yield f"{text[: match.start()]}{reference}{text[match.end() :]}"
-        yield f"{text[: match.end()]}, {reference}{text[match.end() :]}"
-        rest_of_line, _, rest = text[match.end() :].partition(line_end)
-        yield f"{text[: match.end()]}{rest_of_line}{line_end}{reference}{line_end}{rest}"
+def _write_settings(text: str, declaration: Declaration, settings: Table) -> str:
+    document = tomlkit.parse(text)
+    table: Any = document
+    for key in declaration.keys[:-1]:
+        table = table[key]
+    name = declaration.keys[-1]
+    if isinstance(table[name], str):
+        _set_text(table, name, get_text(settings, "version"))
+    elif declaration.is_from_registry:
+        _set_text(table[name], "version", get_text(settings, "version"))
+    else:
+        key = next((key for key in _REFERENCE_KEYS if key in declaration.settings), "rev")
+        _set_text(table[name], key, _MARKER)
+        marked = tomlkit.dumps(document)
+        if key not in declaration.settings:  # tomlkit ends a new key in its own way.
+            line_end = "\r\n" if "\r\n" in text else "\n"
+            marked = marked.replace(f'{_MARKER}"\n', f'{_MARKER}"{line_end}').replace(f'{_MARKER}"}}', f'{_MARKER}" }}')
+        # tomlkit cannot rename a key in its place.
+        return re.sub(rf"{key}(\W+){_MARKER}", rf"rev\g<1>{settings['rev']}", marked)
+    return tomlkit.dumps(document)
+
+
+def _set_text(table: MutableMapping[str, Any], key: str, value: str) -> None:
+    """Set ``key`` to ``value``, with the kind of quotes that it had."""
+    is_literal = key in table and tomlkit.item(table[key]).as_string().startswith("'") and "'" not in value
+    table[key] = tomlkit.string(value, literal=is_literal)
+
+
+def add_patch(text: str, registry: str, crate: str, folder: str) -> str:
+    """Return a manifest for a trial, in which ``folder`` takes the place of the ``crate`` from ``registry``."""
+    manifest = parse_toml(text)
+    patches = {**as_table(manifest, "patch", registry), crate: {"path": folder}}
+    return tomlkit.dumps({**manifest, "patch": {**as_table(manifest, "patch"), registry: patches}})
 
 
 def moves_only_in_manifest(before: str, after: str, crates: Collection[str]) -> bool:

@@ -4,8 +4,15 @@ import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 
+from bot.toolchains.toolchain import ResolvedPackage
+
 _WORD_PATTERN = re.compile(r'//.*|"(?:[^"\\]|\\.)*"|`[^`]*`|[()]|(?:[^\s()/]|/(?!/))+')
-_VERSION_PATTERN = re.compile(r"v(\d{1,16})\.(\d{1,16})\.(\d{1,16})(-[\w.-]+)?(?:\+incompatible)?", re.ASCII)
+_VERSION_PATTERN = re.compile(r"v\d+\.\d+\.\d+(?:-[\w.-]+)?(?:\+incompatible)?", re.ASCII)
+_PSEUDO_VERSION_PATTERN = re.compile(r"[.-]\d{14}-([0-9a-f]{12})(?:\+incompatible)?$")
+_GO_VERBS = ("go", "toolchain")
+"""The directives that choose the version of Go. A library may raise them as it does any requirement."""
+_DEFAULT_SOURCE = "Go modules"
+"""The source of each module that Go finds by its name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,8 +34,6 @@ class ModuleFile:
 
     versions: dict[str, str] = field(default_factory=dict)
     """The version of each required module."""
-    indirect: set[str] = field(default_factory=set)
-    """The required modules that only other modules import."""
     replacements: list[Replacement] = field(default_factory=list)
     others: list[tuple[str, ...]] = field(default_factory=list)
     """The words of all other directives, and of malformed ones."""
@@ -40,15 +45,23 @@ class ModuleFile:
     def get_value(self, verb: str) -> str:
         return next(iter(self.list_values(verb)), "")
 
+    def find_replacement(self, module: str, version: str) -> Replacement | None:
+        entries = {(entry.module, entry.version): entry for entry in self.replacements}
+        return entries.get((module, version)) or entries.get((module, ""))
+
+    def resolve(self, module: str) -> tuple[str, str]:
+        """Return the module and the version that Go fetches for ``module``. A folder has no version."""
+        version = self.versions.get(module, "")
+        entry = self.find_replacement(module, version)
+        return (entry.target, entry.target_version) if entry else (module, version)
+
 
 def parse_module_file(text: str) -> ModuleFile:
     file = ModuleFile()
-    for words, comment in _iter_directives(text):
+    for words in _iter_directives(text):
         match words:
             case ["require", module, version] if module not in file.versions and _VERSION_PATTERN.fullmatch(version):
                 file.versions[module] = version
-                if re.match(r"//\s*indirect\b", comment):
-                    file.indirect.add(module)
             case ["replace", module, "=>", target, *rest] if len(rest) < 2:
                 file.replacements.append(Replacement(module, "", target, "".join(rest)))
             case ["replace", module, version, "=>", target, *rest] if len(rest) < 2:
@@ -58,20 +71,19 @@ def parse_module_file(text: str) -> ModuleFile:
     return file
 
 
-def _iter_directives(text: str) -> Iterator[tuple[list[str], str]]:
-    """Yield the words and the comment of each directive. One in a block begins with the block's verb."""
+def _iter_directives(text: str) -> Iterator[list[str]]:
+    """Yield the words of each directive. One in a block begins with the block's verb."""
     block: list[str] = []
     for line in text.split("\n"):
-        words = _WORD_PATTERN.findall(line)
-        comment = words.pop() if words and words[-1].startswith("//") else ""
+        words = [word for word in _WORD_PATTERN.findall(line) if not word.startswith("//")]
         if len(words) == 2 and words[1] == "(" and not block:
             block = words[:1]
         elif words == [")"] and block:
             block = []
         elif words:
-            yield [*block, *(word.strip('"`') for word in words)], comment
+            yield [*block, *(word.strip('"`') for word in words)]
     if block:
-        yield [*block, "("], ""
+        yield [*block, "("]
 
 
 def read_go_version(version: str) -> tuple[int, ...]:
@@ -79,58 +91,45 @@ def read_go_version(version: str) -> tuple[int, ...]:
     return tuple(map(int, re.findall(r"\d{1,9}", re.split(r"[a-z]", version)[0])))
 
 
-def moves_only_in_module(before: str, after: str, packages: Collection[str]) -> bool:
-    """Return whether two texts of a ``go.mod`` differ only in versions of ``packages``, and in what those may need.
-
-    The file does not say who needs a module. So indirect requirements may come, go and rise, but no direct one.
-    """
-    old = parse_module_file(before)
-    new = parse_module_file(after)
-    changed = {
-        module for module in (*old.versions, *new.versions) if old.versions.get(module) != new.versions.get(module)
-    }
-    has_moved = bool(changed & set(packages)) or old.replacements != new.replacements
-    return (
-        bool(old.get_value("module"))
-        and _list_sources(old, packages) == _list_sources(new, packages)
-        and all(module in old.versions and module in new.versions for module in changed & set(packages))
-        and all(has_moved and _may_be_needed(module, old, new) for module in changed - set(packages))
-        and (old.others == new.others or (has_moved and _raises_only_go(old, new)))
-    )
+def read_commit(version: str) -> str:
+    """Return the 12 digits of the commit in a pseudo-version, or an empty text for any other version."""
+    match = _PSEUDO_VERSION_PATTERN.search(version)
+    return match[1] if match else ""
 
 
-def _list_sources(file: ModuleFile, packages: Collection[str]) -> list[tuple[object, ...]]:
-    """Return the replacements, without the versions to which those of ``packages`` lead."""
-    return [
-        (entry.module, entry.version, entry.target, bool(entry.target_version))
-        if entry.module in packages
-        else (entry,)
-        for entry in file.replacements
-    ]
+def shorten_version(version: str) -> str:
+    """Return the commit of a pseudo-version, or else the number of the release."""
+    return read_commit(version) or version.removeprefix("v").removesuffix("+incompatible")
 
 
-def _may_be_needed(module: str, old: ModuleFile, new: ModuleFile) -> bool:
-    if any(module in file.versions and module not in file.indirect for file in (old, new)):
-        return False
-    if module in old.versions and module in new.versions:
-        return _rank_version(new.versions[module]) > _rank_version(old.versions[module])
-    return True
+def list_required_packages(text: str) -> set[ResolvedPackage]:
+    """List the versions of Go and of the modules that a file requires, apart from those in folders."""
+    file = parse_module_file(text)
+    packages = {ResolvedPackage(verb, value, _DEFAULT_SOURCE) for verb in _GO_VERBS for value in file.list_values(verb)}
+    for module in file.versions:
+        source, version = file.resolve(module)
+        if version:
+            packages.add(
+                ResolvedPackage(module, shorten_version(version), _DEFAULT_SOURCE if source == module else source)
+            )
+    return packages
 
 
-def _rank_version(version: str) -> tuple[int, int, int, bool, str]:
-    match = _VERSION_PATTERN.fullmatch(version)
-    assert match is not None, "the parser has checked it"
-    return int(match[1]), int(match[2]), int(match[3]), not match[4], match[4] or ""
+def changes_only_versions(before: str, after: str, packages: Collection[str]) -> bool:
+    """Return whether two texts of a file differ only in what ``list_required_packages`` shows."""
+    old, new = (_list_settings(parse_module_file(text), packages) for text in (before, after))
+    return bool(old) and old == new
 
 
-def _raises_only_go(old: ModuleFile, new: ModuleFile) -> bool:
-    """Return whether the other directives differ only in a later version of Go, which a module may demand."""
-    old_rest, new_rest = (
-        [words for words in file.others if not re.fullmatch(r"go [\d.]+|toolchain go[\d.]+", " ".join(words))]
-        for file in (old, new)
-    )
-    is_later = read_go_version(new.get_value("go")) > read_go_version(old.get_value("go"))
-    return is_later and old_rest == new_rest
+def _list_settings(file: ModuleFile, packages: Collection[str]) -> list[object]:
+    """Return the directives that a move must keep. Only the fork that is used for a library may change its version."""
+    required = file.versions.keys() & set(packages)
+    used = [file.find_replacement(module, file.versions[module]) for module in required]
+    settings: list[object] = [words for words in file.others if words[0] not in _GO_VERBS or len(words) != 2]
+    for entry in file.replacements:
+        may_move = entry in used and _VERSION_PATTERN.fullmatch(entry.target_version)
+        settings.append((entry.module, entry.version, entry.target) if may_move else entry)
+    return settings
 
 
 def keeps_checksums(before: str, after: str) -> bool:
