@@ -20,7 +20,7 @@ from bot.cli.output.formatting import (
     strip_punctuation,
     wants_json,
 )
-from bot.cli.plans.merge_summary import describe_summary, offer_to_close_plan
+from bot.cli.plans.merge_summary import describe_summary, format_pin_finding, offer_to_close_plan
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
@@ -29,6 +29,7 @@ from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
     ListMerge,
     MergeList,
+    MergeListRow,
     NamedRelease,
     RequestMerge,
     ShownPull,
@@ -98,8 +99,8 @@ def merge_command(
 
     If a branch, its base or a library has moved since the last test, the result of the merge is tested first. If
     no runner can do that, the command says why and returns, and your request stands.
-    If a pull request needs a newer version of a library that is merged before it, the command moves that pin, and
-    waits for your release if the library needs one.
+    If a pull request was tested with the new code of a library, the command moves that pin. If that needs your
+    release or your own move, and the tests pass with the old pin, it asks whether to wait. With --yes, the pin stays.
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
@@ -112,20 +113,15 @@ def merge_command(
     named = tuple(map(_parse_release, releases))
     waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
     offers = list_local_offers(environment, partial(print_safe_text, err=True))
-    merge_list = call_as_operator(
-        environment,
-        LIST_OPERATION,
-        ListMerge(
-            item,
-            releases=named,
-            offers=offers,
-            despite_checks_of=waived,
-            despite_checks=despite_checks,
-            wait_for_pins=wait_for_pins,
-        ),
+    asked = ListMerge(
+        item,
+        releases=named,
+        offers=offers,
+        despite_checks_of=waived,
+        despite_checks=despite_checks,
+        wait_for_pins=wait_for_pins,
     )
-    for line in _describe_merge_list(merge_list, despite_checks=despite_checks):
-        print_safe_text(line, err=wants_json())
+    merge_list = _show_merge_list(environment, asked)
     may_ask_to_close = has_terminal() and not (yes or wants_json())
     if merge_list.is_merged:
         message = f"Nothing to do: everything of {merge_list.item} is merged already."
@@ -139,6 +135,9 @@ def merge_command(
         )
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
+    if not yes and _choose_to_wait(merge_list):
+        wait_for_pins = True
+        merge_list = _show_merge_list(environment, replace(asked, wait_for_pins=True))
     if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
     shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in merge_list.pulls)
@@ -180,11 +179,19 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
     return 0
 
 
+def _show_merge_list(environment: Mapping[str, str], asked: ListMerge) -> MergeList:
+    merge_list = call_as_operator(environment, LIST_OPERATION, asked)
+    for line in _describe_merge_list(merge_list, despite_checks=asked.despite_checks):
+        print_safe_text(line, err=wants_json())
+    return merge_list
+
+
 def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
         if row.will_stop:
             yield f"   It will not be merged: it {row.note}"
+            yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
             continue
         if row.note:
             yield f"   It {row.note}"
@@ -192,14 +199,27 @@ def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False)
             yield "   It is merged even if its checks fail, and ecos does not test the result."
         elif row.test:
             yield f"   {row.test}"
-        if row.pins:
-            yield f"   {row.pins}"
+        yield from _describe_pins(row)
         if row.branch_update:
             yield f"   {row.branch_update}"
     for row in merge_list.left_out:
         yield f"Left out: {row.item} {row.note}"
     for row in merge_list.warnings:
         yield f"Warning: {row.item} {row.note}"
+
+
+def _describe_pins(row: MergeListRow) -> Iterator[str]:
+    if row.pins:
+        yield f"   {row.pins}"
+    for finding in row.pin_findings:
+        yield f"   {format_pin_finding(finding)}"
+
+
+def _choose_to_wait(merge_list: MergeList) -> bool:
+    keeping = ", ".join(row.item for row in merge_list.pulls if row.may_keep_pins and not row.will_stop)
+    if not (keeping and has_terminal()):
+        return False
+    return click.confirm(f"Wait for your release or move, so that no old pin stays in {keeping}?", err=True)
 
 
 def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:

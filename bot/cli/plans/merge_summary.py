@@ -8,10 +8,14 @@ import click
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text
 from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import ClosePlan, MergeList, MergeStepName
+from bot.features.merging.arguments import ClosePlan, MergeList, MergeStepName, PinFinding
 from bot.features.merging.operations import CLOSE_OPERATION
 
 MAX_OPEN_ENTRIES_SHOWN = 10
+
+
+def format_pin_finding(finding: PinFinding) -> str:
+    return f"Warning: {finding.words}" if finding.is_warning else finding.words
 
 
 def describe_summary(merge_list: MergeList) -> Iterator[str]:
@@ -25,6 +29,7 @@ def describe_summary(merge_list: MergeList) -> Iterator[str]:
             steps = (step for step in steps_by_pull[pull.item] if step.name != MergeStepName.MERGE)
             results = " ".join(f"{step.label}: {step.words}." for step in steps)
             yield f"  {pull.item} is {pull.commit[:7]} on {pull.branch}. {results}"
+    yield from (pull.old_pins for pull in summary.merged if pull.old_pins)
     if summary.still_open:
         yield f"Still open in {merge_list.item}:"
     for entry in summary.still_open[:MAX_OPEN_ENTRIES_SHOWN]:

@@ -6,6 +6,7 @@ from functools import partial
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.merge_summary import format_pin_finding
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.plan import SHORT_SHA_LENGTH
@@ -129,6 +130,8 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
         yield f"  {_describe_merge(pull.merge, pull.item.name)}"
     if pull.pins and not (pull.merge and pull.merge.words in pull.pins.words):
         yield f"  {pull.pins.words}"
+    if pull.pins:
+        yield from (f"  {format_pin_finding(finding)}" for finding in pull.pins.findings)
     if pull.has_unread_push:
         yield "  A runner has pushed a newer commit, which ecos has not read yet."
     if pull.has_untested_commits:

@@ -7,6 +7,7 @@ from typing import TypedDict
 
 from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
+from bot.dashboard.review.proofs import list_readable_pin_repos
 from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
@@ -16,6 +17,7 @@ from bot.features.checks.review_data import NamedItem
 from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing
 from bot.features.merging.policy_key import turn_on_merging
+from bot.features.merging.selection import find_parts
 from bot.features.merging.tools.service import (
     ListOutdated,
     cancel_merge,
@@ -23,7 +25,7 @@ from bot.features.merging.tools.service import (
     fetch_judged_listing,
     request_merge,
 )
-from bot.vocabulary import IssueId, Permission
+from bot.vocabulary import FOREVER, IssueId, Permission
 
 POLICY_POLL_ATTEMPTS = 50
 """How often a form checks whether the bot has read the changed policy."""
@@ -73,10 +75,11 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     send = request.parts.calls.ports.github.send
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     listing = MergeListing({}, ())
-    described = describe_merge(item, listing, audience, language)
+    readable = await list_readable_pin_repos(find_parts(item, audience, FOREVER), viewer)
+    described = describe_merge(item, listing, audience, language, readable=readable)
     if may_write and not described.is_running:
         listing, prediction = await fetch_judged_listing(item, audience, send, requester=viewer.user)
-        described = describe_merge(item, listing, audience, language, prediction=prediction)
+        described = describe_merge(item, listing, audience, language, prediction=prediction, readable=readable)
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]
@@ -100,7 +103,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "warnings": described.warnings,
         "is_merged": described.is_merged,
         "progress": described.request,
-        "shown": json.dumps([[row.item, row.head, row.base, row.tester, row.gap] for row in described.pulls]),
+        "shown": json.dumps(
+            [[row.item, row.head, row.base, row.tester, row.gap, row.trial] for row in described.pulls]
+        ),
         "is_on": described.is_on,
         "is_running": described.is_running,
         "may_write": may_write,
@@ -133,7 +138,9 @@ def _parse_merge_form(item: str, form: Mapping[str, str]) -> RequestMerge:
     try:
         shown = tuple(ShownPull(*map(str, row)) for row in json.loads(form.get("shown", "")))
         listed_at = int(form.get("listed_at", 0))
-        return RequestMerge(item, shown, "despite_checks" in form, listed_at=listed_at)
+        return RequestMerge(
+            item, shown, "despite_checks" in form, listed_at=listed_at, wait_for_pins=form.get("pins") == "wait"
+        )
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None

@@ -33,6 +33,7 @@ LISTING_TIMEOUT_SECONDS = 5.0
 _NO_DIFF_TEXT = message(
     "is shown without its diff, which GitHub did not give. Load this page again, or read it there and run `ecos merge`."
 )
+_NEW_SOURCE_TEXT = message("gets packages from a new source when its pins move. See “What Merge will do”.")
 _RERUN_TEXT = message(
     "has a check that failed without its dependency, and ecos may not run it again. "
     "Once that is merged, press Re-run on GitHub."
@@ -144,7 +145,11 @@ def _list_warnings(
 ) -> list[MergeNotice]:
     without_diff = (row for row in listed.values() if row.may_read_code and row.diff is None)
     to_rerun = (row for pull, row in listed.items() if _needs_rerun_by_hand(pull, row, audience.state))
+    with_new_source = (
+        row for row in listed.values() if row.pins and any(change.has_new_source for change in row.pins.changes)
+    )
     return [
+        *(MergeNotice(row.item, _NEW_SOURCE_TEXT) for row in with_new_source),
         *(MergeNotice(row.item, _NO_DIFF_TEXT) for row in without_diff),
         *(_describe_caveat(caveat, audience) for caveat in caveats),
         *(MergeNotice(row.item, _RERUN_TEXT) for row in to_rerun),

@@ -11,16 +11,21 @@ from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import Overview, build_overview
-from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, may_read_code
+from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, list_readable_pin_repos, may_read_code
 from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.translation import message
 from bot.features.checks.issue_review import list_verdicts
+from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import Review, UnchangedIssue
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.trial_texts import (
+    PinReader,
+)
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.vocabulary import IssueId, Permission, RepoId
@@ -80,6 +85,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     fetches = []
     for pull, row in rows.items():
         await _prepare_row(row, pull, viewer)
+        await _fit_pins(row, pull, plan, viewer)
         if row.may_read_code:
             fetches.append((row, pull))
     _, remarking = await asyncio.gather(
@@ -116,6 +122,16 @@ def _list_heads(review: Review) -> list[str]:
 async def _add_question(issue: UnchangedIssue, viewer: Viewer) -> UnchangedRow:
     question = await describe_open_question(viewer, find_named_item(issue.item, viewer))
     return UnchangedRow(issue.item, reveal_hidden_characters(issue.agent_reason), question)
+
+
+async def _fit_pins(row: PullRow, pull: IssueId, plan: IssueId, viewer: Viewer) -> None:
+    """Take the names of packages and files out of ``row``, unless the viewer may read the code that they are from."""
+    if row.pins is None:
+        return
+    audience = viewer.audience
+    reader = PinReader(audience, audience.state.policy.language, await list_readable_pin_repos([pull], viewer))
+    if not reader.may_see_names(pull):
+        row.pins = describe_pins(pull, predict_from_state(plan, audience).listed, reader)
 
 
 async def _prepare_row(row: PullRow, pull: IssueId, viewer: Viewer) -> None:

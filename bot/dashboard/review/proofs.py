@@ -5,6 +5,9 @@ from collections.abc import Iterable
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Viewer
 from bot.dashboard.review.rows import PullRow
+from bot.features.merging.trial_texts import (
+    list_pin_repos,
+)
 from bot.features.runs.plan_review.report import PlanReviewReport
 from bot.features.runs.verdicts.wording import Remark
 from bot.frozen import replace
@@ -18,6 +21,12 @@ async def may_read_code(repo: RepoId, viewer: Viewer) -> bool:
     repository = viewer.audience.state.repositories.get(repo)
     is_public = repository is not None and repository.snapshot.visibility is Visibility.PUBLIC
     return is_public or await viewer.has_permission(Permission.READ, repo)
+
+
+async def list_readable_pin_repos(pulls: Iterable[IssueId], viewer: Viewer) -> set[RepoId]:
+    """List the repositories that the pins of ``pulls`` concern, and whose code the viewer may read."""
+    repos = {repo for pull in pulls for repo in list_pin_repos(pull, viewer.audience.state)}
+    return {repo for repo in sorted(repos & viewer.sees) if await may_read_code(repo, viewer)}
 
 
 def fit_proofs(row: PullRow) -> None:

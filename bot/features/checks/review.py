@@ -3,7 +3,10 @@
 The dashboard and ``ecos plan`` both show it. The functions are pure.
 """
 
+from collections.abc import Sequence
+
 from bot.features.checks.issue_review import describe_issue, describe_test_result, list_verdicts, name_item, read_text
+from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.checks.review_data import (
     AgentDecision,
@@ -12,20 +15,21 @@ from bot.features.checks.review_data import (
     MissingIssue,
     PinCommit,
     PinMove,
-    PinProgress,
     PullReview,
     Review,
     UnchangedIssue,
 )
 from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.harms import describe_harmful_landings
-from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
 from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.merging.tested_texts import announce_gap, announce_test
 from bot.features.merging.testers import find_last_gap, preview_merge_test
 from bot.features.merging.texts import describe_stage
+from bot.features.merging.trial_texts import (
+    PinReader,
+)
 from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
@@ -42,9 +46,7 @@ from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     find_commit_result,
-    find_pin_stage,
     get_pull_tests,
-    list_stand_ins,
 )
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker, takes_remarks
 from bot.text.markdown.strip import strip_markdown
@@ -63,9 +65,10 @@ def describe_review(
 
     Without a ``prediction`` from GitHub, the merge is judged from what ecos has read.
     """
-    explained = explain_order(plan, prediction or predict_from_state(plan, audience), audience, language)
+    prediction = prediction or predict_from_state(plan, audience)
+    explained = explain_order(plan, prediction, audience, language)
     steps = (*explained.order.free, *explained.order.stopped)
-    pulls = [_describe_pull(step, explained, audience, language) for step in steps]
+    pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
     covered = {step.item for step in steps}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     work = audience.work
@@ -125,7 +128,9 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
     return list(rows.values())
 
 
-def _describe_pull(step: MergeStep, explained: ExplainedOrder, audience: Audience, language: Language) -> PullReview:
+def _describe_pull(
+    step: MergeStep, explained: ExplainedOrder, listed: Sequence[IssueId], audience: Audience, language: Language
+) -> PullReview:
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
@@ -146,7 +151,7 @@ def _describe_pull(step: MergeStep, explained: ExplainedOrder, audience: Audienc
         merge=_describe_merge_request(pull, audience, language),
         merge_test=strip_markdown(announce_test(preview_merge_test(pull, head, state), audience, language)),
         test_gap=strip_markdown(announce_gap(find_last_gap(pull, head, state), audience, language)),
-        pins=_describe_pins(pull, head, audience, language),
+        pins=describe_pins(pull, listed, PinReader(audience, language)),
         pin_commits=[
             _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins
         ],
@@ -175,19 +180,6 @@ def _describe_merge_request(pull: IssueId, audience: Audience, language: Languag
     request, pinned = merge
     words = strip_markdown(describe_stage(pinned, audience, language))
     return MergeProgress(by=request.by.login, stage=pinned.stage, words=words)
-
-
-def _describe_pins(pull: IssueId, head: str | None, audience: Audience, language: Language) -> PinProgress | None:
-    """Return what must still happen to the pins of ``pull``, or ``None`` if it needs no stand-in."""
-    stage = find_pin_stage(pull, head or "", audience.state)
-    if stage is None:
-        return None
-    if words := describe_pin_stage(pull, head or "", audience, language):
-        sentences = f"{audience.render_short_name(pull)} {words}"
-    else:
-        pins = (stand_in.pin for stand_in in list_stand_ins(pull, head or "", audience.state))
-        sentences = announce_pins(pins, audience, language)
-    return PinProgress(stage=stage, words=strip_markdown(sentences))
 
 
 def _describe_pin_commit(result: CommitResult) -> PinCommit:

@@ -3,10 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.features.merging.arguments import CheckSummary
+from bot.features.merging.arguments import CheckSummary, PinFinding
 from bot.features.runs.plan_review.report import PlanReviewReport
 from bot.features.runs.turns.texts import TurnDescription
 from bot.features.runs.verdicts.wording import Remark, WordedVerdict
+from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
 from bot.vocabulary import PinStage
@@ -84,6 +85,10 @@ class MergeProgress:
 class PinProgress:
     stage: PinStage
     words: str
+    findings: tuple[PinFinding, ...] = ()
+    """What the move does besides moving the pins."""
+    changes: tuple[PackageChange, ...] = ()
+    """The packages of ``findings``, as data."""
 
 
 @dataclass(frozen=True)

@@ -65,6 +65,14 @@ class MergeStepRow:
 
 
 @dataclass(frozen=True, slots=True)
+class PinFinding:
+    """Something that a move of pins does besides moving them, in whole sentences."""
+
+    words: str
+    is_warning: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class MergedPull:
     """A merged pull request, with the commit that it left on ``branch`` if ecos watched that."""
 
@@ -73,6 +81,8 @@ class MergedPull:
     url: str
     branch: str
     commit: str
+    old_pins: str = ""
+    """The sentences that name the pins and files which it has left at a library's old version."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,7 +128,7 @@ class MergeListRow:
     note: str = ""
     """A remark on the item, as the rest of a sentence that begins with its name."""
     pins: str = ""
-    """The sentences that announce a commit which moves pins, if the pull request may get one."""
+    """The sentences that say what becomes of each pin that had a stand-in."""
     despite_checks: bool = False
     """Whether ``--despite-checks-of`` names the pull request."""
     branch_update: str = ""
@@ -137,6 +147,9 @@ class MergeListRow:
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
     trial: str = ""
     """The digest of what the trial of its pins has found, if that is more than that they move."""
+    pin_findings: tuple[PinFinding, ...] = ()
+    may_keep_pins: bool = False
+    """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
+from bot.features.merging.pin_choice import list_unforced_waits
 from bot.frozen import dataclass, replace
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import has_state
@@ -59,6 +60,8 @@ def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | Non
         return str(ref) if is_comment else f'"{ref}"'
 
     command = "/ecos merge" if is_comment else f"ecos merge {format_item(item)}"
+    if item in requests and list_unforced_waits(requests[item].pulls, state):
+        command += " --wait-for-pins"
     if item == pull:
         return f"{command} --despite-checks"
     options = [

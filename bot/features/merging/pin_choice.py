@@ -1,14 +1,15 @@
 """Decides which trial of its pins a request covers for each pull request, and which of them wait for a person. Pure."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
 from bot.frozen import replace
-from bot.state.feature_tables.merges import PinnedPull
+from bot.record.pins import PinFate, TriedPin
+from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from bot.state.feature_tables.pin_trials import find_last_trial
 from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
 from bot.state.model import State
-from bot.vocabulary import IssueId, PinStage
+from bot.vocabulary import IssueId, PinKind, PinStage
 from bot.work.graph import find_reachable
 
 
@@ -29,6 +30,37 @@ def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool 
     # A trial moves all pins, or keeps all that need a person. No mixture of the two was tested.
     waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}
     return tuple(replace(pinned, awaits_pins=pull in waiting) for pull, pinned in tried.items())
+
+
+def list_unforced_waits(pulls: Sequence[PinnedPull], state: State) -> set[IssueId]:
+    """List those ``pulls`` of a request that wait for their pins, and would not in a new request without options."""
+    bare = [
+        replace(pinned, pins=tuple(replace(pin, release="") for pin in pinned.pins))
+        for pinned in pulls
+        if pinned.stage is not MergeStage.MERGED
+    ]
+    waiting = {pinned.pull for pinned in pulls if pinned.awaits_pins}
+    return waiting & {pinned.pull for pinned in plan_pins(bare, state) if not pinned.awaits_pins}
+
+
+def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
+    """List what becomes of each pin, as far as that is known. An indirect one counts only if a runner has found it."""
+    fates = [*pinned.trial.pins] if pinned.trial else []
+    tried = {pin.repo for pin in fates}
+    obstacle = find_obstacle_for_person(pinned, state)
+    held = obstacle.libraries if obstacle else ()
+    for pin in pinned.pins:
+        if pin.repo not in tried and (pin.repo in held or not pin.is_indirect):
+            fate = PinFate.RELEASE if pin.kind is PinKind.RELEASE else PinFate.MOVES
+            fates.append(TriedPin(pin.repo, pin.package, fate))
+    held_fate = PinFate.RELEASE if obstacle and obstacle.stage is PinStage.RELEASE else PinFate.UNMOVABLE
+    return [replace(pin, fate=held_fate) if pin.repo in held else pin for pin in fates]
+
+
+def may_keep_pins(pinned: PinnedPull, state: State) -> bool:
+    """Return whether a pin is expected to need a person, and the request would not wait for it."""
+    has_failed = pinned.trial is not None and pinned.trial.has_failed
+    return not (pinned.awaits_pins or has_failed) and any(pin.needs_person for pin in list_pin_fates(pinned, state))
 
 
 def do_old_pins_pass(pinned: PinnedPull, state: State) -> bool | None:

@@ -42,7 +42,7 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
-    pinned_pulls = [_pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
+    pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, None)
     return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
 
@@ -98,7 +98,7 @@ def _imagine_request(
     state = audience.state
     waivers = waivers or _find_waivers_in_force(item, state)
     around = compute_merge_order_around(item, audience).free if is_pull(item, audience) else ()
-    pulls = {step.item: _pin_stored_pull(step.item, audience) for step in around}
+    pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
     pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
     request = MergeRequest(
         by=DASHBOARD_OPERATOR,
@@ -133,7 +133,8 @@ def _collect_facts_one_by_one(
     return MergeFacts(request=request, pulls=pulls, now=request.at)
 
 
-def _pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+    """Return ``pull`` as a request would have it, from what ecos has read."""
     head = audience.state.head_commits.get(pull, "")
     may_update = is_open_same_repo_pull(pull, audience.state)
     pins = tuple(stand_in.pin for stand_in in list_stand_ins(pull, head, audience.state))

@@ -20,6 +20,12 @@ from bot.features.merging.tested_texts import (
     describe_gap,
     explain_merged_gap,
 )
+from bot.features.merging.trial_texts import (
+    PinReader,
+    describe_old_pins,
+    list_pin_findings,
+    name_unshown_findings,
+)
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -336,16 +342,32 @@ def _render_refusal(message: MergeRefused, audience: Audience) -> str:
 def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
     """Return the sentences that say what ecos does with a pull request before it merges it."""
     language = audience.language
+    reader = PinReader(audience, language)
     sentences = (
         None if pinned.despite_checks else announce_test(pinned.test_plan, audience, language),
-        announce_pins(pinned.pins, audience, language),
+        announce_pins(pinned, reader),
         announce_update(pinned, language),
     )
-    return Markdown(" ").join(filter(None, sentences))
+    return Markdown(" ").join(filter(None, sentences)) + _render_findings(pinned, reader)
+
+
+def _render_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
+    findings = list_pin_findings(pinned, reader)
+    rows = (f"**{finding.words}**" if finding.is_warning else finding.words for finding in findings)
+    return Markdown("".join(f"\n  - {row}" for row in rows))
+
+
+def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
+    """Say why a pull request will stop. The cause may pass, so also show what the request covers of its pins."""
+    reader = PinReader(audience, audience.language)
+    words = f"{_render_stop(pinned, audience)} {announce_pins(pinned, reader)}".rstrip()
+    return f"{words}{_render_findings(pinned, reader)}"
 
 
 def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
-    return f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned, audience, audience.language)}"
+    words = describe_stage(pinned, audience, audience.language)
+    findings = name_unshown_findings(pinned, PinReader(audience, audience.language))
+    return f"{audience.render_item_link(pinned.pull)} {words} {findings}".rstrip()
 
 
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
@@ -362,7 +384,7 @@ def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
         for pinned in visible
         if not pinned.has_stopped
     )
-    stops = (_render_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
+    stops = (_render_foreseen_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
     accepted = _render_titled_list(say.accepted(), rows, audience)
     accepted += _render_titled_list(say.will_stop(), stops, audience)
     left_out = _render_left_out_pulls(message.left_out, audience)
@@ -385,7 +407,9 @@ def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
     link = audience.render_item_link(pinned.pull)
     harm = describe_harm(pinned.pull, audience, audience.language)
     remark = harm or explain_merged_gap(pinned, audience, audience.language)
-    return f"{link} {remark}" if remark else link
+    row = f"{link} {remark}" if remark else link
+    old_pins = describe_old_pins(pinned.pull, PinReader(audience, audience.language))
+    return f"{row}\n  - {old_pins}" if old_pins else row
 
 
 def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:

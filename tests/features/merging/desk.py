@@ -95,7 +95,7 @@ class MergeHarness(AgentHarness):
     def list_shown(self, item=None):
         """Return the pull requests that ecos offers to merge for ``item`` or the plan, each with its head and base."""
         listed = self.ask(ListMerge(item or self.plan))
-        return tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap) for row in listed.pulls)
+        return tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in listed.pulls)
 
     def merge(self, item=None, **options):
         """Request the merge of everything that ecos lists for ``item`` or the plan, and let ecos work on it."""

@@ -5,6 +5,10 @@ from collections.abc import Collection, Iterator
 from bot.features.merging.arguments import MergedPull, MergeSummary, OpenEntry
 from bot.features.merging.dependencies import list_items_finished_by
 from bot.features.merging.selection import find_parts
+from bot.features.merging.trial_texts import (
+    PinReader,
+    describe_old_pins,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.landings import LANDINGS
@@ -23,8 +27,11 @@ TIME_TO_READ_CLOSING = Duration(5 * 60_000)
 """How long a poll may take to show that a merge has closed an issue."""
 
 
-def summarize_merge(item: IssueId, audience: Audience) -> MergeSummary | None:
-    """Sum up the merges of the plan or pull request ``item``, or return None if it has had none."""
+def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None = None) -> MergeSummary | None:
+    """Sum up the merges of the plan or pull request ``item``, or return None if it has had none.
+
+    Old pins are named only to a ``reader``.
+    """
     state = audience.state
     work = audience.work
     request = MERGE_REQUESTS.of(state).get(item)
@@ -47,7 +54,7 @@ def summarize_merge(item: IssueId, audience: Audience) -> MergeSummary | None:
     unmerged = [pull for pull in pulls if audience.is_open(pull) and pull not in merged]
     is_open_plan = audience.is_open(item) and not is_pull(item, audience) and bool(compute_progress(item, work).items)
     return MergeSummary(
-        merged=tuple(_describe_merged_pull(pull, audience) for pull in merged),
+        merged=tuple(_describe_merged_pull(pull, audience, reader) for pull in merged),
         unmerged_count=len(unmerged),
         still_open=tuple(_list_open_entries(item, merged, audience)) if is_open_plan else (),
         can_close=is_open_plan
@@ -57,7 +64,7 @@ def summarize_merge(item: IssueId, audience: Audience) -> MergeSummary | None:
     )
 
 
-def _describe_merged_pull(pull: IssueId, audience: Audience) -> MergedPull:
+def _describe_merged_pull(pull: IssueId, audience: Audience, reader: PinReader | None) -> MergedPull:
     landing = LANDINGS.of(audience.state).get(pull)
     return MergedPull(
         item=str(get_issue_ref(audience.state, pull)),
@@ -65,6 +72,7 @@ def _describe_merged_pull(pull: IssueId, audience: Audience) -> MergedPull:
         url=audience.format_item_url(pull),
         branch=landing.findings.branch if landing else "",
         commit=landing.findings.commit if landing else "",
+        old_pins=str(describe_old_pins(pull, reader)) if reader else "",
     )
 
 

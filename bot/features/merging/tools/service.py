@@ -4,7 +4,7 @@ The terminal and the dashboard share this module. Its coroutines raise Outage.
 """
 
 import asyncio
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -29,7 +29,7 @@ from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
-from bot.features.merging.pin_choice import digest_findings
+from bot.features.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import MergePrediction
@@ -46,6 +46,11 @@ from bot.features.merging.texts import (
     explain_caveat,
     explain_hold,
     explain_omission,
+)
+from bot.features.merging.trial_texts import (
+    PinReader,
+    list_pin_findings,
+    name_unshown_findings,
 )
 from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
@@ -65,7 +70,7 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
-from bot.vocabulary import Instant, IssueId, IssueRef, Language
+from bot.vocabulary import Instant, IssueId, IssueRef, Language, RepoId
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
@@ -154,14 +159,16 @@ def describe_merge(
     waived: Sequence[IssueId] = (),
     offers: Sequence[MergeTestOffer] = (),
     wait_for_pins: bool = False,
+    readable: Collection[RepoId] | None = None,
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
 
-    ``command`` is what this reader can run to see the dependencies.
+    ``command`` is what this reader can run to see the dependencies. ``readable`` is that of ``PinReader``.
     """
     state = audience.state
     request = MERGE_REQUESTS.of(state).get(item)
-    requested = _describe_request(request, audience, language, command) if request else ()
+    reader = PinReader(audience, language, readable)
+    requested = _describe_request(request, reader, command) if request else ()
     is_running = (
         bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or has_unread_landing(item, state)
     )
@@ -187,7 +194,9 @@ def describe_merge(
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
-            pins=str(announce_pins(pinned.pins, audience, language)),
+            pins=str(announce_pins(pinned, reader)),
+            pin_findings=list_pin_findings(pinned, reader),
+            may_keep_pins=may_keep_pins(pinned, state),
             trial=digest_findings(pinned, state),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
@@ -205,23 +214,24 @@ def describe_merge(
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
         listed_at=audience.now or 0,
-        summary=None if is_running else summarize_merge(item, audience),
+        summary=None if is_running else summarize_merge(item, audience, reader),
         waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
     )
 
 
-def _describe_request(
-    request: MergeRequest, audience: Audience, language: Language, command: str
-) -> tuple[MergeListRow, ...]:
+def _describe_request(request: MergeRequest, reader: PinReader, command: str) -> tuple[MergeListRow, ...]:
+    audience = reader.audience
+    language = reader.language
     state = audience.state
     rows = []
     for pinned in request.pulls:
         if not audience.can_see_item(pinned.pull):
             continue
         current = pinned if pinned.stage is MergeStage.CANCELLED else drop_outdated_stop(pinned, request, state)
+        note = _explain_stage(current, audience, language, command)
         row = replace(
             _make_row(pinned, audience, pinned.stage.value),
-            note=_explain_stage(current, audience, language, command),
+            note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
             steps=list_merge_steps(current, request, state, language),
             awaits_repair=pinned.has_stopped and bool(list_unfinished_pulls([pinned.pull], state)),
         )
