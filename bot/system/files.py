@@ -108,3 +108,13 @@ def write_script(path: Path, content: bytes) -> None:
     if not path.exists() or path.read_bytes() != content:
         path.write_bytes(content)
     path.chmod(0o700)
+
+
+def remove_oldest_files(folder: Path, *, max_count: int, max_bytes: int) -> None:
+    """Remove the oldest files of ``folder`` until the rest is within both limits. The newest always stays."""
+    files = {path: path.stat() for path in folder.iterdir()}
+    total_bytes = 0
+    for position, path in enumerate(sorted(files, key=lambda path: files[path].st_mtime, reverse=True)):
+        total_bytes += files[path].st_size
+        if position >= max_count or (position and total_bytes > max_bytes):
+            remove_file(path)

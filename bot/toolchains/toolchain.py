@@ -13,6 +13,7 @@ from bot.vocabulary import PinKind
 
 LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""
+BUILDS_FOLDER = f"{LINKS_FOLDER}/builds"
 MOVE_FOLDER = f"{LINKS_FOLDER}/move"
 """The folder for the files of a move. The tests of a trial get what the move has left there, at the same path."""
 
@@ -68,6 +69,13 @@ class StandIn:
     """The folder with the library's files, beside the working tree. Only a person's clone has a ``.git``."""
     commit: str
 
+    @property
+    def package_files(self) -> ProjectFiles:
+        """The manifests and lock files in the package's folder, by their path from there."""
+        prefix = f"{self.pin.folder}/".lstrip("/")
+        texts = self.library.files.texts
+        return ProjectFiles(texts={path.removeprefix(prefix): texts[path] for path in texts if path.startswith(prefix)})
+
 
 @dataclass(frozen=True, slots=True)
 class LinkRequest:
@@ -78,6 +86,20 @@ class LinkRequest:
     setup: Sequence[Command]
     """The set-up commands that the user has accepted."""
     stand_ins: Sequence[StandIn]
+
+
+@dataclass(frozen=True, slots=True)
+class Build:
+    """What leaves the archive of one stand-in at ``locate_build``, in a checkout that has no packages installed.
+
+    It names no path of the working tree, since equal builds of one commit share their archive.
+    """
+
+    files: Mapping[str, str]
+    """The files in ``LINKS_FOLDER`` that the command needs."""
+    command: Command
+    needs: tuple[str, ...] = ()
+    """The other stand-ins that it is built against. Their archives are at ``locate_build``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +116,8 @@ class Link:
     """The environment variables for the set-up, these commands, the agent and the tests."""
     replaced_setup: Mapping[Command, Command] = field(default_factory=dict)
     """The commands that run in place of some set-up commands. They leave the project's own build to the link."""
+    builds: Mapping[str, Build] = field(default_factory=dict)
+    """The build of each package that has an archive. ``commands`` build one that is not at ``locate_build``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +187,7 @@ class ResolvedPackage:
 
 def locate_build(package: str) -> str:
     """Return the folder of a working tree whose only file is the archive that was built from a sibling."""
-    return f"{LINKS_FOLDER}/builds/{quote(package, safe='').replace('%', '_')}"
+    return f"{BUILDS_FOLDER}/{quote(package, safe='').replace('%', '_')}"
 
 
 class BasicToolchain(ABC):

@@ -13,6 +13,7 @@ from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
@@ -79,13 +80,24 @@ class WorkTester:
         if not (workspace.needs_setup and job.setup_commands):
             return None
         self._claim.activity = "setting up"
+        failure = await self._run_set_up(workspace, surroundings, job)
+        if failure is None:
+            return None
+        return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
+
+    async def _run_set_up(
+        self, workspace: Workspace, surroundings: Surroundings, job: LaunchJob
+    ) -> SetUpFailure | None:
+        if job.link.builds:
+            builder = SiblingBuilder(self._parts, self._blame.get_base(workspace), surroundings, job)
+            try:
+                await workspace.write_builds(await builder.provide_archives())
+            except BuildFailed as error:
+                return error.failure
         await workspace.begin_set_up()
         failure = await run_set_up(job, surroundings)
-        if failure is None:
-            await workspace.finish_set_up()
-            return None
-        await workspace.undo_set_up()
-        return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
+        await (workspace.undo_set_up() if failure else workspace.finish_set_up())
+        return failure
 
     async def list_old_failures(self, workspace: Workspace) -> list[str]:
         """Return lines that name what is known to fail before the work, and need not pass. Nothing is run."""

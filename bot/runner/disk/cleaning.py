@@ -6,10 +6,14 @@ from contextlib import closing
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST
+from bot.runner.disk.builds import remove_unused_builds
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerEvent, RunnerParts
 
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
+_KEEP_BUILD_SECONDS = 7 * 24 * 3_600
+_KEEP_BUILD_WITHOUT_ROOM_SECONDS = 3_600
+"""A trial that is still running needs the very archive that it has locked."""
 
 
 class FolderCleaner:
@@ -28,6 +32,8 @@ class FolderCleaner:
 
         With ``needs_room``, the other idle workspaces lose what their next set-up brings back.
         """
+        if needs_room:
+            remove_unused_builds(self._parts.folder.work_folder, _KEEP_BUILD_WITHOUT_ROOM_SECONDS)
         async with self._lock:
             try:
                 workspaces = await asyncio.to_thread(self._parts.workspaces.list_with_files)
@@ -60,13 +66,14 @@ class FolderCleaner:
                 self._shrunk_tokens[item] = saved.token
 
     async def remove_ended_issues_and_old_logs(self) -> None:
-        """Remove old logs, and what is left of the workspaces of issues that have ended.
+        """Remove old logs and builds, and what is left of the workspaces of issues that have ended.
 
         GitHub must confirm that an issue has ended, since its workspace may belong to another bot.
         """
         parts = self._parts
         try:
             parts.folder.remove_old_logs()
+            remove_unused_builds(parts.folder.work_folder, _KEEP_BUILD_SECONDS)
             workspaces = {
                 str(kept_workspace.ref): kept_workspace
                 for kept_workspace in await asyncio.to_thread(parts.workspaces.list_stored)

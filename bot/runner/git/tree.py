@@ -20,6 +20,7 @@ from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, split_nul_separa
 from bot.runner.git.served import SERVED_FOLDER_NAME, ServedCopy
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
+from bot.toolchains.toolchain import BUILDS_FOLDER
 
 _INHERITED_VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
 _INHERITED_VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
@@ -138,6 +139,14 @@ class WorkingTree:
                 self._write_git_file(name, text)
         for path, text in link_files.items():
             self._write_git_file(f"../{path}", text)
+
+    def write_builds(self, archives: Mapping[str, bytes]) -> None:
+        """Write exactly these ``archives`` of siblings, each at its path from the working tree."""
+        remove_tree(self._path / BUILDS_FOLDER)
+        for path, content in archives.items():
+            file = self._path / path
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
 
     async def read_submodule_heads(self) -> dict[str, str]:
         """Return the commit that each submodule has checked out, by its path."""

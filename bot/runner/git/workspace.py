@@ -375,6 +375,11 @@ class Workspace:
         async with self._run_locked_step("serve the dependencies of") as git:
             (await self._open_tree(git)).write_dependency_files(served, link_files)
 
+    async def write_builds(self, archives: Mapping[str, bytes]) -> None:
+        """Give the workspace its own copies of the siblings' ``archives``."""
+        async with self._run_locked_step("copy the siblings' builds for") as git:
+            (await self._open_tree(git)).write_builds(archives)
+
     async def _remove_installed_files(self, git: Git) -> None:
         tree = await self._open_tree(git)
         await asyncio.to_thread(remove_tree, self.path / LINKS_FOLDER)

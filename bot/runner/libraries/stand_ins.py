@@ -124,6 +124,7 @@ def plan_link(
                 commands=link.commands + part.commands,
                 variables={**link.variables, **part.variables},
                 replaced_setup={**link.replaced_setup, **part.replaced_setup},
+                builds={**link.builds, **part.builds},
             )
     return link
 

@@ -42,6 +42,29 @@ class Surroundings:
     def served_copies(self) -> list[ServedCopy]:
         return [*{copy.id: copy for copy in self.dependencies.served.values()}.values()]
 
+    def list_copies(self) -> list[Sibling]:
+        """List the siblings beside a fresh checkout. One with a local build is at the commit of that build."""
+        siblings = (*self.siblings, *(row.sibling for row in self.local_builds))
+        return [*{sibling.name: sibling for sibling in siblings}.values()]
+
+    def list_test_conditions(self) -> list[object]:
+        """List the commits of other repositories on which the result of a test may depend."""
+        return [
+            *((row.id, row.commit, row.stands_in_for) for row in self.list_sibling_commits()),
+            *((row.pin.package, row.sibling.commit) for row in self.local_builds),
+            *((copy.id, self._list_followed_tips(copy)) for copy in self.served_copies),
+        ]
+
+    def _list_followed_tips(self, copy: ServedCopy) -> list[str]:
+        """List the tips that a requirement may follow: of the default branch, and of those that a manifest mentions."""
+        projects = (self.files, *(row.library.files for row in (*self.stand_ins, *self.local_builds)))
+        texts = [copy.default_branch, *(text for files in projects for text in files.texts.values())]
+        return [
+            tip
+            for ref, tip in sorted(copy.refs.items())
+            if ref.startswith("refs/heads/") and any(ref.removeprefix("refs/heads/") in text for text in texts)
+        ]
+
     def add_to_job(self, job: LaunchJob) -> LaunchJob:
         """Return ``job`` with the commands, variables and readable folders that these surroundings need."""
         link = plan_link(job.profile, job.repository, job.workspace, self.files, self.stand_ins)
@@ -55,7 +78,7 @@ class Surroundings:
                 link, variables={**self.dependencies.build_variables(), **self.move_variables, **link.variables}
             ),
             git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
-            sources=(*(sibling.remote.id for sibling in self.siblings), *(copy.id for copy in self.served_copies)),
+            sources=(*(sibling.remote.id for sibling in self.list_copies()), *(copy.id for copy in self.served_copies)),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
         )
 
@@ -83,13 +106,12 @@ class Surroundings:
 
 
 def _describe_siblings(siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSibling]) -> list[SiblingNote]:
-    packages = {row.sibling.name: row.pin.package for row in stand_ins}
     return [
         SiblingNote(
             name=sibling.name,
             commit=sibling.commit,
             is_unmerged=sibling.is_unmerged,
-            package=packages.get(sibling.name, ""),
+            package=", ".join(row.pin.package for row in stand_ins if row.sibling.name == sibling.name),
         )
         for sibling in siblings
     ]
@@ -123,9 +145,9 @@ async def gather_surroundings(
         stand_ins = await find_pinned_siblings(parts, repository, files, candidates)
         libraries = ((row.sibling.remote, row.library.files) for row in stand_ins)
         dependencies = await fetch_git_dependencies(parts, repository, [(remote, files), *libraries])
-        for row in stand_ins:
-            if row.sibling.is_trial_merge:
-                dependencies = await serve_trial_merge(parts, dependencies, row.sibling)
+        for sibling in {row.sibling.name: row.sibling for row in stand_ins}.values():
+            if sibling.is_trial_merge:
+                dependencies = await serve_trial_merge(parts, dependencies, sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
     digest = parts.profile.digest_commands_for(repository)

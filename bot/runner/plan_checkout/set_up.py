@@ -90,7 +90,9 @@ async def prepare_set_up(
 def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
     stand_ins = {
-        (row.sibling.name, row.pin.toolchain): row for set_up in set_ups for row in set_up.surroundings.stand_ins
+        (row.sibling.name, row.pin.toolchain, row.pin.package): row
+        for set_up in set_ups
+        for row in set_up.surroundings.stand_ins
     }
     texts: dict[str, str] = {}
     for set_up in set_ups:

@@ -8,19 +8,21 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
 from bot.runner.git.tree_entries import inspect_files
+from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries
+from bot.runner.testing.set_up import run_set_up_command
 from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.project_command import ProjectCommand
 
@@ -32,17 +34,8 @@ async def run_set_up(
     for command in job.setup_commands:
         if command in skipped or not (job.workspace / command.folder).is_dir():
             continue
-        ending = await supervise.run_commands(job, "the set-up command", (command,))
-        if ending.kind != "exited":
-            return SetUpFailure(
-                command,
-                label=job.format_for_people(command),
-                detail=ending.detail,
-                output=ending.output,
-                is_link=command.words in job.link.commands,
-                has_stand_ins=bool(job.link.commands),
-                unreadable=surroundings.find_unreadable_dependency(ending.output),
-            )
+        if failure := await run_set_up_command(job, surroundings, command):
+            return failure
     return None
 
 
@@ -110,9 +103,9 @@ class CommitTester:
     async def check_out(
         self, target: CheckoutTarget, surroundings: Surroundings
     ) -> AsyncIterator[tuple[FreshCheckout, launch.LaunchJob]]:
-        """Yield a fresh checkout of ``target``, and the job with which commands run there."""
+        """Yield a fresh checkout of ``target``, and the job with which commands run there. Raises BuildFailed."""
         parts = self.parts
-        async with check_out_fresh(parts.workspaces, target, surroundings.siblings) as checkout:
+        async with check_out_fresh(parts.workspaces, target, surroundings.list_copies()) as checkout:
             job = launch.LaunchJob(
                 parts.profile,
                 target.base.repository,
@@ -126,19 +119,23 @@ class CommitTester:
             )
             job = surroundings.add_to_job(job)
             checkout.tree.write_dependency_files(surroundings.served_copies, job.link.files)
+            checkout.tree.write_builds(await SiblingBuilder(parts, target.base, surroundings, job).provide_archives())
             checkout.write_move_files(surroundings.move_files)
             yield checkout, job
 
     async def _run(
         self, target: CheckoutTarget, surroundings: Surroundings, commands: Sequence[ProjectCommand], *, is_alone: bool
     ) -> SuiteRun:
-        async with (
-            hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
-            self.check_out(target, surroundings) as (_, job),
-        ):
-            if failure := await run_set_up(job, surroundings, self.skipped_set_up):
-                return SuiteRun(set_up_failure=failure)
-            return await self._run_test_commands(target, job, commands)
+        try:
+            async with (
+                hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
+                self.check_out(target, surroundings) as (_, job),
+            ):
+                if failure := await run_set_up(job, surroundings, self.skipped_set_up):
+                    return SuiteRun(set_up_failure=failure)
+                return await self._run_test_commands(target, job, commands)
+        except BuildFailed as error:
+            return SuiteRun(set_up_failure=error.failure)
 
     async def _run_test_commands(
         self, target: CheckoutTarget, job: launch.LaunchJob, commands: Sequence[ProjectCommand]
@@ -192,5 +189,4 @@ class CommitTester:
         last = ResultFile.locate(clone.folder, conditions)
         if surroundings is None:
             return [last]
-        siblings = [(row.id, row.commit, row.stands_in_for) for row in surroundings.list_sibling_commits()]
-        return [ResultFile.locate(clone.folder, (conditions, siblings)), last]
+        return [ResultFile.locate(clone.folder, (conditions, surroundings.list_test_conditions())), last]

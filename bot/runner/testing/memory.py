@@ -12,7 +12,7 @@ import msgspec
 
 from bot.runner.agents.log import TAIL_CHARACTERS
 from bot.runner.testing.results import SuiteRun
-from bot.system.files import remove_file, replace_file
+from bot.system.files import remove_file, remove_oldest_files, replace_file
 
 MAX_REMEMBERED_RESULTS = 1_000
 """The number of files with results that the runner keeps for each repository."""
@@ -63,13 +63,4 @@ class ResultFile:
             temporary_path = self.path.with_suffix(f".{os.getpid()}")
             temporary_path.write_bytes(zlib.compress(content, level=1))
             replace_file(temporary_path, self.path)
-            _forget_oldest(self.path.parent)
-
-
-def _forget_oldest(folder: Path) -> None:
-    files = {path: path.stat() for path in folder.iterdir()}
-    total_bytes = 0
-    for position, path in enumerate(sorted(files, key=lambda path: files[path].st_mtime, reverse=True)):
-        total_bytes += files[path].st_size
-        if position >= MAX_REMEMBERED_RESULTS or (position and total_bytes > MAX_REMEMBERED_BYTES):
-            remove_file(path)
+            remove_oldest_files(self.path.parent, max_count=MAX_REMEMBERED_RESULTS, max_bytes=MAX_REMEMBERED_BYTES)

@@ -5,9 +5,13 @@
 //
 // Each sibling of stand-ins.json is built and packed in a temporary copy, as for a release. The archives are then
 // installed in place of the pinned packages. Neither the siblings nor the project's tracked files change.
+//
+// `node link.cjs build NAME` only builds one archive, which later links get ready-made. A person's clone has none,
+// since the person edits the sibling.
 "use strict";
 
 const { execSync } = require("node:child_process");
+const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
@@ -40,14 +44,33 @@ function inScratchFolder(action) {
 }
 
 function findArchive(folder) {
-  return path.join(folder, fs.readdirSync(folder).find((file) => file.endsWith(".tgz")));
+  const name = fs.existsSync(folder) && fs.readdirSync(folder).find((file) => file.endsWith(".tgz"));
+  return name ? path.join(folder, name) : undefined;
+}
+
+// Put `file` back as it is now, once `action` has ended.
+function restoreAfter(file, action) {
+  const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
+  try {
+    action();
+  } finally {
+    if (content) fs.writeFileSync(file, content);
+    else fs.rmSync(file, { force: true });
+  }
+}
+
+// The file may be a symbolic link that leads out of the copy.
+function replaceJson(file, value) {
+  fs.rmSync(file, { force: true });
+  fs.writeFileSync(file, JSON.stringify(value, null, 2));
 }
 
 // Return the archive of a stand-in. In a circle of dependencies, the one that is still being built has none.
 function pack(standIn) {
   if (!archives.has(standIn)) {
     archives.set(standIn, undefined);
-    archives.set(standIn, inScratchFolder((scratch) => build(standIn, scratch)));
+    const ready = findArchive(standIn.archiveFolder);
+    archives.set(standIn, inScratchFolder((scratch) => fs.readFileSync(ready ?? build(standIn, scratch, pack))));
   }
   return archives.get(standIn);
 }
@@ -58,63 +81,89 @@ function isOtherPackage(specifier, standIn) {
   return target !== undefined && target !== standIn.name && target !== standIn.packageName;
 }
 
-// The registry that a sibling's .npmrc gives to a scope does not count where its archive is installed.
-function refuseUnknownRegistries(standIn) {
-  const file = path.join(standIn.folder, ".npmrc");
-  const settings = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+// The registry that a sibling's .npmrc gives to a scope does not count in `cwd`, where its archive is installed.
+function refuseUnknownRegistries(standIn, program, cwd, options, user) {
+  const files = ["", standIn.subfolder].map((folder) => path.join(standIn.folder, folder, ".npmrc"));
+  const settings = files.map((file) => (fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "")).join("\n");
   const readSetting = (key) =>
-    projectOptions.findLast((option) => option.replace(/^--(config\.)?/, "").startsWith(`${key}=`))?.split("=")[1] ??
-    execSync(`${projectProgram} config get ${quote(key)}`).toString().trim().replace(/^undefined$/, "");
+    options.findLast((option) => option.replace(/^--(config\.)?/, "").startsWith(`${key}=`))?.split("=")[1] ??
+    execSync(`${program} config get ${quote(key)}`, { cwd }).toString().trim().replace(/^undefined$/, "");
   for (const [, scope, address] of settings.matchAll(/^\s*(@[\w.-]+):registry\s*=\s*"?([^\s"]+?)\/?"?\s*$/gm)) {
     const name = standIn.newDependencies.find((dependency) => dependency.startsWith(`${scope}/`));
     if (name && !readSetting(`${scope}:registry`) && readSetting("registry").replace(/\/$/, "") !== address) {
-      console.error(
+      throw new Error(
         `ecos cannot link ${standIn.name}, since it would get ${name} from another registry than its .npmrc names. ` +
-          `Set ${scope}:registry in the .npmrc of this project too.`,
+          `Set ${scope}:registry in the .npmrc of ${user} too.`,
       );
-      process.exit(1);
     }
   }
 }
 
-function build(standIn, scratch) {
-  const folder = path.join(scratch, "package");
+// Build against those other stand-ins for which `hasArchive` holds, and return the archive's path.
+function build(standIn, scratch, hasArchive) {
+  const copy = path.join(scratch, "package");
   // A person's clone also has a history and installed packages.
   const isClone = fs.existsSync(path.join(standIn.folder, ".git"));
   const filter = (file) => !(isClone && [".git", "node_modules"].includes(path.basename(file)));
-  fs.cpSync(standIn.folder, folder, { recursive: true, verbatimSymlinks: true, filter });
+  fs.cpSync(standIn.folder, copy, { recursive: true, verbatimSymlinks: true, filter });
+  const folder = path.join(copy, standIn.subfolder);
   const manifestFile = path.join(folder, "package.json");
   // A package that is only ever installed from git may lack a name or a version, which an archive needs.
   const manifest = { name: standIn.name, version: "0.0.0", ...readJson(manifestFile) };
-  fs.rmSync(manifestFile);
-  fs.writeFileSync(manifestFile, JSON.stringify(manifest, null, 2));
+  replaceJson(manifestFile, manifest);
 
-  const program = fs.existsSync(path.join(folder, "pnpm-lock.yaml")) ? "pnpm" : "npm";
-  const scripts = manifest.scripts ?? {};
-  if (scripts.build || scripts.prepare || scripts.prepack || program === "pnpm") {
-    const needed = { ...manifest.dependencies, ...manifest.devDependencies, ...manifest.peerDependencies };
-    const isNeeded = (other) => other.name in needed && !isOtherPackage(needed[other.name], other);
-    const others = standIns.filter((other) => isNeeded(other) && pack(other));
-    const options = projectOptions.filter((option) => /^--(ignore-scripts$|(@.*:)?registry=)/.test(option));
-    install(program, folder, path.join(scratch, "links"), others, options);
-    if (scripts.build) run(folder, `${program} run build`);
+  const root = path.join(copy, standIn.installFolder);
+  const usesPnpm = ["pnpm-lock.yaml", "pnpm-workspace.yaml"].some((name) => fs.existsSync(path.join(root, name)));
+  const program = usesPnpm ? "pnpm" : "npm";
+  if (standIn.buildFolders.length > 0 || manifest.scripts?.prepare || manifest.scripts?.prepack || usesPnpm) {
+    const others = standIns.filter((other) => standIn.needs.includes(other.name) && hasArchive(other));
+    for (const other of others) refuseUnknownRegistries(other, program, root, standIn.options, standIn.name);
+    const linksFolder = path.join(scratch, "links");
+    // The exceptions are places in the project, and not in this library.
+    const links = writeArchives(root, linksFolder, others).map((link) => ({ ...link, exceptions: [] }));
+    const options = standIn.options.map(quote).join(" ");
+    // The lock file may be older than the manifest. It keeps the other versions, and this copy of it may change.
+    if (usesPnpm) run(root, `pnpm install --no-frozen-lockfile ${options} ${writePnpmHook(root, linksFolder, links)}`);
+    else installCopyWithNpm(root, links, options);
+    for (const member of standIn.buildFolders) run(path.join(copy, member), `${program} run build`);
   }
-  run(folder, `${program} pack --pack-destination ..`);
-  return fs.readFileSync(findArchive(scratch));
+  run(folder, `${program} pack --pack-destination ${quote(scratch)}`);
+  return findArchive(scratch);
 }
 
-// Install the dependencies of the project in `folder`, with the stand-ins `chosen`. Their files go to `linksFolder`.
-function install(program, folder, linksFolder, chosen, options) {
+function relativePath(folder, file) {
+  return path.relative(folder, file).replaceAll(path.sep, "/");
+}
+
+// Write the archives of the stand-ins `chosen` to `linksFolder`, and return each with its `file` from `folder`.
+function writeArchives(folder, linksFolder, chosen) {
   fs.rmSync(linksFolder, { recursive: true, force: true });
   fs.mkdirSync(linksFolder, { recursive: true });
-  const prefix = path.relative(folder, linksFolder).replaceAll(path.sep, "/");
-  const links = chosen.map((standIn, index) => {
-    // With the commit in its name, no cache takes an archive for an earlier one.
-    const file = `${prefix}/${index}-${standIn.commit}.tgz`;
-    fs.writeFileSync(path.join(folder, file), pack(standIn));
-    return { ...standIn, file };
+  return chosen.map((standIn, index) => {
+    // With the hash in its name, no cache takes an archive for an earlier one.
+    const hash = createHash("sha256").update(pack(standIn)).digest("hex").slice(0, 16);
+    const file = path.join(linksFolder, `${index}-${hash}.tgz`);
+    fs.writeFileSync(file, pack(standIn));
+    return { ...standIn, file: relativePath(folder, file) };
   });
-  (program === "pnpm" ? installWithPnpm : installWithNpm)(folder, links, options.map(quote).join(" "), prefix);
+}
+
+// A member or another stand-in may require a version that no registry has yet. Only an override keeps npm from asking.
+function installCopyWithNpm(folder, links, options) {
+  const file = path.join(folder, "package.json");
+  restoreAfter(file, () => {
+    const manifest = readJson(file);
+    for (const link of links) {
+      const specifier = `file:${path.resolve(folder, link.file)}`;
+      manifest.overrides = { ...manifest.overrides, [link.name]: specifier };
+      manifest.devDependencies = { ...manifest.devDependencies, [link.name]: specifier };
+      for (const section of ["dependencies", "optionalDependencies", "peerDependencies"]) {
+        if (manifest[section]?.[link.name] !== undefined) manifest[section][link.name] = specifier;
+      }
+    }
+    replaceJson(file, manifest);
+    installWithNpm(folder, [], options);
+  });
 }
 
 function installWithNpm(folder, links, options) {
@@ -154,28 +203,29 @@ function runPostponedNpmScripts(folder, options) {
   run(folder, "npm run --if-present prepare");
 }
 
-// Without its lock file, pnpm keeps the versions that are installed, and a hook can replace specifiers.
-function installWithPnpm(folder, links, options, prefix) {
+// Write the hook that replaces specifiers, and return the option that makes pnpm use it.
+function writePnpmHook(folder, linksFolder, links) {
   const replacements = links.map((link) => ({ ...link, specifier: `file:${path.resolve(folder, link.file)}` }));
   const hook = `${isOtherPackage}
     module.exports = { hooks: { readPackage: (manifest) =>
     (${replaceSpecifiers})(manifest, ${JSON.stringify(replacements)}) } };`;
-  fs.writeFileSync(path.join(folder, prefix, "hook.cjs"), hook);
+  const file = path.join(linksFolder, "hook.cjs");
+  fs.writeFileSync(file, hook);
+  return `--config.global-pnpmfile=${relativePath(folder, file)}`;
+}
+
+// Without its lock file, pnpm keeps the versions that are installed.
+function installWithPnpm(folder, links, options, linksFolder) {
   // pnpm notes there each release that is less than a day old.
-  const settingsFile = path.join(folder, "pnpm-workspace.yaml");
-  const settings = fs.existsSync(settingsFile) ? fs.readFileSync(settingsFile) : undefined;
-  try {
+  restoreAfter(path.join(folder, "pnpm-workspace.yaml"), () => {
     const isInstalled = fs.existsSync(path.join(folder, "node_modules"));
     if (!isInstalled && fs.existsSync(path.join(folder, "pnpm-lock.yaml"))) {
       const others = options.replace(quote("--ignore-scripts"), "");
       run(folder, `pnpm install --frozen-lockfile --ignore-scripts ${others}`);
     }
-    const hookOptions = `--config.lockfile=false --config.global-pnpmfile=${prefix}/hook.cjs`;
+    const hookOptions = `--config.lockfile=false ${writePnpmHook(folder, linksFolder, links)}`;
     run(folder, `pnpm install --no-frozen-lockfile ${options} ${hookOptions}`);
-  } finally {
-    if (settings) fs.writeFileSync(settingsFile, settings);
-    else fs.rmSync(settingsFile, { force: true });
-  }
+  });
 }
 
 // pnpm builds only the packages that it adds. Its list of the installed versions stays.
@@ -204,20 +254,43 @@ function replaceSpecifiers(manifest, replacements) {
   return manifest;
 }
 
-function linkProject(options) {
-  install(projectProgram, process.cwd(), path.join(__dirname, "archives"), standIns, options);
+function installProject(options) {
+  const linksFolder = path.join(__dirname, "archives");
+  const links = writeArchives(process.cwd(), linksFolder, standIns);
+  const install = projectProgram === "pnpm" ? installWithPnpm : installWithNpm;
+  install(process.cwd(), links, options.map(quote).join(" "), linksFolder);
 }
 
-standIns.forEach(refuseUnknownRegistries);
-standIns.forEach(pack);
-if (projectScripts !== "postponed") {
-  linkProject(projectOptions);
-} else if (projectProgram === "pnpm") {
-  // The install then runs all scripts. `pnpm rebuild` would install the pinned versions again.
-  removeUnbuiltPnpmPackages(process.cwd());
-  linkProject(projectOptions);
-} else {
-  // A member's script must wait until the member's own copy of the package is gone.
-  linkProject([...projectOptions, "--ignore-scripts"]);
-  runPostponedNpmScripts(process.cwd(), projectOptions.map(quote).join(" "));
+function linkProject() {
+  for (const standIn of standIns) refuseUnknownRegistries(standIn, projectProgram, ".", projectOptions, "this project");
+  standIns.forEach(pack);
+  if (projectScripts !== "postponed") {
+    installProject(projectOptions);
+  } else if (projectProgram === "pnpm") {
+    // The install then runs all scripts. `pnpm rebuild` would install the pinned versions again.
+    removeUnbuiltPnpmPackages(process.cwd());
+    installProject(projectOptions);
+  } else {
+    // A member's script must wait until the member's own copy of the package is gone.
+    installProject([...projectOptions, "--ignore-scripts"]);
+    runPostponedNpmScripts(process.cwd(), projectOptions.map(quote).join(" "));
+  }
+}
+
+function leaveArchive(standIn) {
+  // pnpm would otherwise install the pinned versions again before it runs a script.
+  process.env.pnpm_config_verify_deps_before_run = "false";
+  inScratchFolder((scratch) => {
+    const file = build(standIn, scratch, (other) => findArchive(other.archiveFolder));
+    fs.cpSync(file, path.join(standIn.archiveFolder, path.basename(file)));
+  });
+}
+
+try {
+  if (process.argv[2] === "build") leaveArchive(standIns.find(({ name }) => name === process.argv[3]));
+  else linkProject();
+} catch (error) {
+  // A stack trace would push the installer's own words out of the end of the log.
+  console.error(error.message);
+  process.exitCode = 1;
 }

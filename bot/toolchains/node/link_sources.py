@@ -5,7 +5,7 @@ from collections.abc import Collection
 from bot.toolchains.node.package_json import read_manifest, read_members, read_workspace_members
 from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.toolchain import ProjectFiles
-from bot.toolchains.unchecked import as_list, as_table, get_text, parse_yaml
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_yaml
 
 
 def list_new_dependencies(library: ProjectFiles, known: Collection[str], provided: Collection[str]) -> list[str]:
@@ -31,12 +31,17 @@ def list_new_dependencies(library: ProjectFiles, known: Collection[str], provide
     ]
 
 
+def read_all_members(library: ProjectFiles) -> dict[str, Table]:
+    """Return the manifests of the members of its workspace of npm or pnpm, by their folders."""
+    settings = parse_yaml(library.texts.get("pnpm-workspace.yaml", ""))
+    return read_workspace_members(library) | read_members(library, settings.get("packages"))
+
+
 def list_redirected_packages(library: ProjectFiles) -> set[str]:
     """Return the packages that ``library`` takes from another place than a registry, but only when it is developed."""
     manifest = read_manifest(library)
     settings = parse_yaml(library.texts.get("pnpm-workspace.yaml", ""))
-    members = read_workspace_members(library) | read_members(library, settings.get("packages"))
-    names = {get_text(member, "name") for member in members.values()}
+    names = {get_text(member, "name") for member in read_all_members(library).values()}
     tables = (
         *(as_table(manifest, key) for key in ("dependencies", "devDependencies", "overrides", "resolutions")),
         as_table(manifest, "pnpm", "overrides"),

@@ -1,13 +1,15 @@
 """Plans the link of Python packages, which ``link_script.py`` carries out for both uv and pip."""
 
 import json
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
-from bot.toolchains.toolchain import LINKS_FOLDER, Link, LinkRequest, StandIn
+from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
+from bot.vocabulary import PinKind
 
 _FOLDER = f"{LINKS_FOLDER}/python"
 
@@ -42,22 +44,23 @@ def plan_python_link(
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
     names = [name for name, _ in pins if name not in linked]
     sources = plan_sources(request, requirements, uses_uv=environment.uses_uv)
+    installs = _choose_project_installs([*install_commands])
+    origins = {stand_in.pin.package: _describe_origin(stand_in, versions) for stand_in in request.stand_ins}
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
         "uses_uv": environment.uses_uv,
         "is_in_tree": environment.is_in_tree,
         "siblings": [
             {
-                "folder": f"../{stand_in.folder.name}",
+                **origins[stand_in.pin.package],
                 "extras": _list_extras(stand_in, requirements),
-                "version": versions.get(stand_in.pin.package, "0.0.0"),
                 "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
-                "redirected": list_redirected_packages(stand_in.library.files),
+                "redirected": list_redirected_packages(stand_in.package_files),
             }
             for stand_in in request.stand_ins
         ],
         "locked": [f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
-        "install_commands": _choose_project_installs([*install_commands]),
+        "install_commands": installs,
         "sourced": sorted(sources.sourced),
         "source_options": sources.options,
         "source_constraints": sources.constraints,
@@ -70,6 +73,35 @@ def plan_python_link(
         files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
+        builds={package: _plan_build(script, origin, environment, installs) for package, origin in origins.items()},
+    )
+
+
+def _describe_origin(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
+    """Return the fields of the script's ``Origin``."""
+    pin = stand_in.pin
+    has_version = pin.kind is PinKind.RELEASE and parse_version(pin.current)
+    return {
+        "folder": f"../{stand_in.folder.name}",
+        "subfolder": pin.folder,
+        "version": pin.current if has_version else versions.get(pin.package, "0.0.0"),
+        "build_folder": locate_build(pin.package),
+    }
+
+
+def _plan_build(
+    script: str, origin: Mapping[str, str], environment: PythonEnvironment, installs: list[Command]
+) -> Build:
+    python = environment.python
+    if python[:2] == ("uv", "run") and "--no-project" not in python:
+        # This makes the environment that `uv sync` would make, and installs nothing.
+        words = [part for command in installs for word in command for part in word.split("=", 1)]
+        chosen = [f"--python={value}" for option, value in pairwise(words) if option in ("--python", "-p")]
+        python = ("uv", "run", "--no-sync", *chosen[-1:], "python")
+    plan = {"origin": origin, "uses_uv": environment.uses_uv, "install_commands": installs}
+    return Build(
+        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
+        command=(*python, f"{_FOLDER}/link.py", "build", origin["folder"]),
     )
 
 

@@ -6,6 +6,8 @@ on the import path. The environment keeps its packages, so an installer finds no
 A package's source is never taken from text that is meant for people. If the installer cannot use a source, the link
 fails: a registry's package of the same name may be a stranger's.
 
+With the arguments ``build SIBLING``, it only builds one wheel, which later links get ready-made.
+
 It must run on Python 3.8, with the standard library alone.
 """
 
@@ -56,12 +58,22 @@ class LinkError(Exception):
 
 
 @dataclass(frozen=True)
-class Sibling:
+class Origin:
+    """What a wheel is built from."""
+
     folder: str
-    extras: list[str]
-    """The extras that the project asks for."""
+    subfolder: str
+    """The package's folder in ``folder``."""
     version: str
     """The version to give it if it takes its version from git tags."""
+    build_folder: str
+    """The folder for the ready-made wheel. A person's clone has none, since the person edits the sibling."""
+
+
+@dataclass(frozen=True)
+class Sibling(Origin):
+    extras: list[str]
+    """The extras that the project asks for."""
     has_new_sources: bool
     """Whether uv must read its ``[tool.uv.sources]``, which a wheel lacks."""
     redirected: list[str]
@@ -95,8 +107,6 @@ class Wheel:
     """A sibling that has been built."""
 
     sibling: Sibling
-    source: Path
-    """The copy from which it was built."""
     file: Path
     name: str
     requirements: list[str]
@@ -112,7 +122,10 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
         )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
     options = gather_index_options(plan.install_commands)
-    wheels = [build_wheel(plan, sibling, options, scratch) for sibling in plan.siblings]
+    wheels = []
+    for sibling in plan.siblings:
+        file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=plan.uses_uv)
+        wheels.append(read_wheel(sibling, file))
     replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
     if plan.uses_uv:
         install_with_uv(plan, wheels, options, scratch)
@@ -121,6 +134,12 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
     hide_removed_modules(replaced_modules)
     if is_in_tree:
         extend_import_path()
+
+
+def leave_wheel(origin: Origin, install_commands: list[list[str]], scratch: Path, *, uses_uv: bool) -> None:
+    file = build_wheel(origin, gather_index_options(install_commands), scratch, uses_uv=uses_uv)
+    Path(origin.build_folder).mkdir(parents=True)
+    shutil.copy(file, origin.build_folder)
 
 
 def gather_index_options(commands: list[list[str]]) -> list[str]:
@@ -172,25 +191,43 @@ def read_index_options(file: Path) -> list[str]:
     return options
 
 
-def build_wheel(plan: LinkPlan, sibling: Sibling, options: list[str], scratch: Path) -> Wheel:
-    """Build a wheel from a copy of ``sibling``, since a build leaves files in the folder that it builds."""
-    name = Path(sibling.folder).name
-    source = shutil.copytree(sibling.folder, scratch / "sources" / name, symlinks=True, ignore=list_local_folders)
-    output = scratch / "wheels" / name
-    if plan.uses_uv:
+def find_ready_wheel(origin: Origin) -> Path | None:
+    """Return the ready-made wheel, unless it was compiled for another Python than the work has chosen."""
+    own_tag = f"cp{sys.version_info.major}{sys.version_info.minor}"
+    for file in Path(origin.build_folder).resolve().glob("*.whl"):
+        python_tag, abi_tag, _ = file.stem.split("-")[-3:]
+        if python_tag == own_tag or abi_tag == "abi3" or not python_tag.startswith("cp"):
+            return file
+    return None
+
+
+def copy_package(origin: Origin, scratch: Path) -> Path:
+    """Return the package's folder in a copy of its repository, since a build leaves files where it builds."""
+    copy = scratch / "sources" / Path(origin.folder).name
+    if not copy.exists():
+        shutil.copytree(origin.folder, copy, symlinks=True, ignore=list_local_folders)
+    return copy / origin.subfolder
+
+
+def build_wheel(origin: Origin, options: list[str], scratch: Path, *, uses_uv: bool) -> Path:
+    source = copy_package(origin, scratch)
+    output = Path(tempfile.mkdtemp(dir=scratch))
+    if uses_uv:
         command = ["uv", "build", "--wheel", "--python", sys.executable, "--out-dir"]
     else:
         command = [*PIP, "wheel", "--no-deps", "--wheel-dir"]
-    variables = dict.fromkeys(VERSION_VARIABLES, sibling.version)
-    run(f"{name} cannot be built", [*command, str(output), *options, str(source)], variables)
-    file = next(output.glob("*.whl"))
+    variables = dict.fromkeys(VERSION_VARIABLES, origin.version)
+    run(f"{source.name} cannot be built", [*command, str(output), *options, str(source)], variables)
+    return next(output.glob("*.whl"))
+
+
+def read_wheel(sibling: Sibling, file: Path) -> Wheel:
     with zipfile.ZipFile(file) as archive:
         paths = (path for path in archive.namelist() if path.count("/") == 1)
         path = next(path for path in paths if path.endswith(".dist-info/METADATA"))
         headers = message_from_bytes(archive.read(path))
     return Wheel(
         sibling=sibling,
-        source=source,
         file=file,
         name=read_name(headers["Name"]),
         requirements=headers.get_all("Requires-Dist", []),
@@ -312,7 +349,7 @@ def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scr
     ]
     for wheel in wheels:
         if wheel.sibling.has_new_sources:
-            command += ["--requirement", str(wheel.source / "pyproject.toml")]
+            command += ["--requirement", str(copy_package(wheel.sibling, scratch) / "pyproject.toml")]
             command += [f"--extra={extra}" for extra in wheel.provided_extras if extra in extras[wheel.name]]
     for name, package in find_installed_packages().items():
         if name not in extras:
@@ -423,10 +460,13 @@ def run(problem: str, command: list[str], variables: dict[str, str] | None = Non
 
 def main() -> None:
     fields = json.loads((FOLDER / "plan.json").read_text("utf-8"))
-    fields["siblings"] = [Sibling(**sibling) for sibling in fields["siblings"]]
     with tempfile.TemporaryDirectory() as scratch:
         try:
-            link_siblings(LinkPlan(**fields), Path(scratch))
+            if sys.argv[1:2] == ["build"]:
+                leave_wheel(Origin(**fields.pop("origin")), scratch=Path(scratch), **fields)
+            else:
+                fields["siblings"] = [Sibling(**sibling) for sibling in fields["siblings"]]
+                link_siblings(LinkPlan(**fields), Path(scratch))
         except LinkError as error:
             sys.exit(str(error))
 

@@ -14,7 +14,7 @@ from bot.toolchains.python.requirements import (
     list_requirements,
     normalize_name,
 )
-from bot.toolchains.toolchain import LinkRequest, ProjectFiles
+from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 _NAME_WITH_ADDRESS = re.compile(
@@ -45,7 +45,7 @@ def plan_sources(request: LinkRequest, requirements: Iterable[Requirement], *, u
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
     plan = SourcePlan(held=set(_read_sources(request.files)))
     for stand_in in request.stand_ins:
-        declared = {name: item for name, item in _read_sources(stand_in.library.files).items() if name not in linked}
+        declared = {name: item for name, item in _read_package_sources(stand_in).items() if name not in linked}
         for name, sources in declared.items():
             if all((name, get_text(source, "git"), _get_git_ref(source)) in known for source in sources):
                 plan.held.add(name)
@@ -95,6 +95,17 @@ def _read_sources(files: ProjectFiles) -> dict[str, list[Table]]:
     }
 
 
+def _read_package_sources(stand_in: StandIn) -> dict[str, list[Table]]:
+    """Return the sources of a stand-in and of its workspace. Each path starts at the root of its repository."""
+    files = stand_in.library.files
+    sources = _read_sources(files) if "workspace" in _read_settings(files) else {}
+    for name, own in _read_sources(stand_in.package_files).items():
+        sources[name] = [
+            {**source, "path": posixpath.join(stand_in.pin.folder, get_text(source, "path"))} for source in own
+        ]
+    return sources
+
+
 def _get_git_ref(source: Table) -> str:
     return next(filter(None, (get_text(source, key) for key in GIT_REF_KEYS)), "")
 
@@ -140,8 +151,9 @@ def _list_index_options(request: LinkRequest) -> list[str]:
     """Return the options with which uv searches the siblings' own indexes, after those of the project."""
     own = _list_indexes(request.files)
     addresses = {get_text(index, "url") for index in own}
-    of_siblings = [index for stand_in in request.stand_ins for index in _list_indexes(stand_in.library.files)]
-    added = [index for index in of_siblings if get_text(index, "url") not in addresses]
+    libraries = (files for stand_in in request.stand_ins for files in (stand_in.package_files, stand_in.library.files))
+    of_siblings = {get_text(index, "url"): index for files in libraries for index in _list_indexes(files)}
+    added = [index for address, index in of_siblings.items() if address not in addresses]
     if not added:
         return []
     ordered = (*(index for index in own if not index.get("default")), *added)

@@ -111,6 +111,7 @@ class ScriptedRepository:
             commands_digest="commands",
             has_wrapper=False,
             list_sibling_commits=lambda: rows,
+            list_test_conditions=lambda: rows,
             describe_for_agent=list,
             add_to_job=lambda job: job,
         )

@@ -17,6 +17,7 @@ from bot.runner.blame.trial import prepare_trial
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import is_workflow_file
 from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.builds import BuildFailed
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.saved_reviews import SavedReviews
 
@@ -113,7 +114,7 @@ class WorkReviewer:
             review = await booked.run(job.run)
         except NotReviewed as error:
             return self._report_failure(job, error.failure, str(error))
-        except (Misconfigured, Outage, UserMistake, OSError) as error:
+        except (BuildFailed, Misconfigured, Outage, UserMistake, OSError) as error:
             return self._report_failure(job, ReviewFailure.FAILED, str(error))
         complaints = "\n".join(list_complaints(review)) or "none"
         add_to_log(self._files.log, f"--- the reviewer's complaints:\n{complaints}")

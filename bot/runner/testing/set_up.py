@@ -1,0 +1,23 @@
+"""Runs one command of a set-up, and describes its failure."""
+
+from bot.runner.agents import launch, supervise
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.testing.results import SetUpFailure
+from bot.toolchains.project_command import ProjectCommand
+
+
+async def run_set_up_command(
+    job: launch.LaunchJob, surroundings: Surroundings, command: ProjectCommand
+) -> SetUpFailure | None:
+    ending = await supervise.run_commands(job, "the set-up command", (command,))
+    if ending.kind == "exited":
+        return None
+    return SetUpFailure(
+        command,
+        label=job.format_for_people(command),
+        detail=ending.detail,
+        output=ending.output,
+        is_link=command.words in job.link.commands,
+        has_stand_ins=bool(job.link.commands),
+        unreadable=surroundings.find_unreadable_dependency(ending.output),
+    )
