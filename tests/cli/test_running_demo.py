@@ -22,6 +22,7 @@ from bot.cli.client.running_demo import (
 from bot.cli.terminal import Terminal
 from bot.config.folder import (
     get_app_key_path,
+    get_bot_address_path,
     get_ledger_path,
     get_local_group_path,
     get_operator_token_path,
@@ -90,6 +91,19 @@ def test_command_that_passes_over_a_demo_says_so(user, demo, capfd, command, var
     assert f"`ecos {command}` uses your real installation" in capfd.readouterr().err
     used(user | {"ECOS_DATA_DIR": demo.folder}, command)
     assert capfd.readouterr().err == ""
+
+
+def test_command_that_reaches_a_demo_by_its_address_or_another_path_is_not_called_real(user, demo, capfd):
+    get_bot_address_path(Path(demo.folder)).write_text("http://127.0.0.1:8030\n")
+    agent = user | {"ECOS_TOKEN": "of an agent"}
+    used(agent | {"ECOS_URL": "http://127.0.0.1:8030"}, "ask")
+    used(agent | {"ECOS_URL": "http://localhost:8030/"}, "mcp")
+    used(user | {"ECOS_DATA_DIR": demo.folder + os.sep}, "ask")
+    assert capfd.readouterr().err == ""
+
+    for caller, command, port in ((agent, "ask", 8031), (agent, "erase", 8030), (user, "merge", 8030)):
+        used(caller | {"ECOS_URL": f"http://127.0.0.1:{port}"}, command)
+        assert "uses your real installation" in capfd.readouterr().err
 
 
 def test_demo_replaces_github_token_and_accepted_tests_but_keeps_profiles_and_agent_token(user, tmp_path):

@@ -14,7 +14,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from bot.config.folder import get_ledger_path, is_folder_of_server
+from bot.config.folder import get_bot_address_path, get_ledger_path, is_folder_of_server
 from bot.config.installation import find_installation
 from bot.config.variables import DEFAULT_DATA_DIR
 from bot.errors import Outage
@@ -41,6 +41,8 @@ has just been told to run them.
 DEMO_RUNNER_FOLDER = "runner"
 """The folder of a demo's runner, within the demo's data folder."""
 _COMMANDS_WITHOUT_INSTALLATION = frozenset(("scan", "check", "demo", "sandbox"))
+_COMMANDS_OF_AGENTS = frozenset(("mcp", "run"))
+"""The commands that never look for a demo, but use the one whose address and token they are given."""
 _VARIABLES_SUFFIX = ".variables"
 """The suffix of the file with a demo's variables. Version 0.2 ignores an announcement with any further key."""
 _LOCAL_DATA_FOLDER = Path(DEFAULT_DATA_DIR)
@@ -129,6 +131,9 @@ def warn_of_unused_demo(environment: Mapping[str, str], command: str) -> None:
     """Say that ``command`` passes over a running demo, whose repositories may have the names of real ones."""
     if command in _COMMANDS_WITHOUT_INSTALLATION or not _list_running_demos(environment) or is_demo(environment):
         return
+    may_use_address = command in _COMMANDS_OF_AGENTS or command not in COMMANDS_NEVER_USING_DEMO
+    if may_use_address and _is_agent_of_demo(environment):
+        return
     if command in COMMANDS_NEVER_USING_DEMO:
         advice = "It never uses a demo."
     else:
@@ -143,10 +148,21 @@ def find_running_demo(environment: Mapping[str, str]) -> Demo | None:
 
 def is_demo(environment: Mapping[str, str]) -> bool:
     """Whether the data folder is that of a running demo."""
-    return any(
-        announcement.demo.folder == environment.get("ECOS_DATA_DIR")
+    folder = environment.get("ECOS_DATA_DIR", "")
+    return bool(folder) and any(
+        os.path.realpath(announcement.demo.folder) == os.path.realpath(folder)
         for announcement in _list_running_demos(environment)
     )
+
+
+def _is_agent_of_demo(environment: Mapping[str, str]) -> bool:
+    """Return whether the variables have a token, and the address of a running demo's bot."""
+    url = environment.get("ECOS_URL", "").strip().rstrip("/").replace("//localhost:", "//127.0.0.1:")
+    for announcement in _list_running_demos(environment):
+        with suppress(OSError, ValueError):
+            if url and get_bot_address_path(Path(announcement.demo.folder)).read_text("ascii").strip() == url:
+                return bool(environment.get("ECOS_TOKEN"))
+    return False
 
 
 def _list_usable_demos(environment: Mapping[str, str]) -> list[_DemoAnnouncement]:

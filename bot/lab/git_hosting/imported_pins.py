@@ -17,11 +17,19 @@ from bot.runner.git.program import Git
 from bot.runner.git.project_files import read_project_files
 from bot.toolchains.encoding import encode_manifest
 from bot.toolchains.git_addresses import parse_git_address
-from bot.toolchains.table import find_pin
-from bot.toolchains.toolchain import Library, ProjectFiles
+from bot.toolchains.lock_files import is_lock_file
+from bot.toolchains.table import find_pins
+from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.vocabulary import PinKind
 
 COMMIT_MESSAGE = "Take the other repositories from the simulated GitHub"
+_INDIRECT_PATTERN = re.compile(
+    r"""^.*//[ ]indirect.*
+      | ^\w.* (?:\n[ ]+--hash.*)*
+        \s+\#[ ]via \s+ (?:\#[ ]+)? \w[\w.-]* (?:\r?\n[ ]+\#[ ]+\w[\w.-]*)* \r?$ (?!\n[ ]+\#)""",
+    re.MULTILINE | re.VERBOSE,
+)
+"""Matches a requirement that Go or a compiler of Python's requirements has written only for other packages."""
 
 
 async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[str, Path]) -> list[str]:
@@ -49,15 +57,40 @@ async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[s
 
 def replace_addresses(path: str, text: str, addresses: list[str], target: str) -> str:
     """Return the manifest ``text`` with ``target`` in place of each way to write one of the git ``addresses``."""
-    is_for_node = path.endswith((".json", "pnpm-lock.yaml"))
+    is_for_node = path.endswith((".json", "pnpm-lock.yaml", "pnpm-workspace.yaml"))
     spellings = [re.escape(address) for address in addresses if address.startswith("file:")]
     for address in filter(None, map(parse_git_address, addresses)):
         host, name = re.escape(address.host), re.escape(address.repository)
         spellings.append(rf"(?:(?:https?|ssh|git)://(?:[^\s/@]+@)?|git@){host}[:/]{name}")
         if is_for_node and address.host == "github.com":
             spellings.append(rf'(?:github:|(?<=: ")|(?<=specifier: )){name}')
-    pattern = re.compile(rf"(git\+)?(?:{'|'.join(spellings)})(?:\.git)?/?(?![\w./-])", re.IGNORECASE)
-    return pattern.sub(lambda match: f"git+{target}" if match[1] or is_for_node else target, text)
+            text = _replace_archives(text, address.repository, target)
+    pattern = rf"(?P<key>\brepo: ['\"]?)?(?P<prefix>git\+)?(?:{'|'.join(spellings)})(?:\.git)?/?(?![\w./-])"
+
+    def spell_target(match: re.Match[str]) -> str:
+        if match["key"]:  # pnpm gives this value to git as it is.
+            return match["key"] + target
+        return f"git+{target}" if match["prefix"] or is_for_node else target
+
+    return re.sub(pattern, spell_target, text, flags=re.IGNORECASE)
+
+
+def _replace_archives(text: str, repository: str, target: str) -> str:
+    """Return ``text`` with commits of ``target`` in place of the archives that pnpm locks for github.com."""
+    archive = rf"https://codeload\.github\.com/(?i:{re.escape(repository)})/tar\.gz/(?P<commit>[0-9a-f]{{40}})"
+    resolution = rf"\{{(?:(?:gitHosted|integrity): \S+, )*(?P<folder>path: \S+, )?tarball: {archive}\}}"
+    text = re.sub(resolution, rf"{{commit: \g<commit>, \g<folder>repo: {target}, type: git}}", text)
+    return re.sub(archive, rf"git+{target}#\g<commit>", text)
+
+
+def find_own_pins(files: ProjectFiles, library: Library) -> list[Pin]:
+    """List the pins of ``library`` that the project asks for itself, and not only through a tool or another library."""
+    written = {path: _INDIRECT_PATTERN.sub("", text) for path, text in files.texts.items() if not is_lock_file(path)}
+    # Some rows need a lock file to be there, and others read only the lock file if there is one.
+    without_lock = replace(files, texts=written, names=[name for name in files.names if not is_lock_file(name)])
+    with_empty_lock = replace(files, texts=dict.fromkeys(files.texts, "") | written)
+    declared = {pin.package for view in (without_lock, with_empty_lock) for pin in find_pins(view, library)}
+    return [pin for pin in find_pins(files, library) if pin.package in declared]
 
 
 def _list_addresses(server: GitServer, clone: Path) -> list[str]:
@@ -81,9 +114,10 @@ def _warn_of_stuck_pins(server: GitServer, owner: str, files_by_name: Mapping[st
     """Yield a warning, with its remedy, for each pin that the simulated GitHub cannot serve."""
     store = server.box.world.store
     for user, library in permutations(store.repositories.values(), 2):
-        pin = find_pin(files_by_name[user.name], Library(f"{owner}/{library.name}", files_by_name[library.name]))
-        if pin is None:
+        pins = find_own_pins(files_by_name[user.name], Library(f"{owner}/{library.name}", files_by_name[library.name]))
+        if not pins:
             continue
+        pin = pins[0]
         if pin.kind is PinKind.RELEASE or pin.toolchain == "go":
             source = "its folder" if pin.toolchain == "go" else "its git address"
             yield (

@@ -10,7 +10,9 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.lab.git_hosting.imported_pins import replace_addresses
+from bot.lab.git_hosting.imported_pins import find_own_pins, replace_addresses
+from bot.toolchains.table import find_pins
+from bot.toolchains.toolchain import Library, ProjectFiles
 from tests.end_to_end.beside import wait_for_output
 from tests.end_to_end.demo.visitor_harness import client as client
 from tests.end_to_end.demo.visitor_harness import terminal as terminal
@@ -18,7 +20,9 @@ from tests.end_to_end.process import ROOT, get_fork_client_command
 from tests.end_to_end.text_browser import TextBrowser
 from tests.toolchains.kits.npm import NpmGitKit
 from tests.toolchains.kits.pip import PipGitKit
+from tests.toolchains.kits.pnpm import PnpmGitKit
 from tests.toolchains.kits.uv import UvGitKit
+from tests.toolchains.rows_harness import HOST, Workbench
 
 pytestmark = pytest.mark.slow
 
@@ -178,6 +182,8 @@ def test_start_warns_of_a_pin_that_cannot_move_and_ends_without_an_agent(pin, wa
         ("package.json", '"a": "github:acme/lib#v1", "b": "acme/lib"', '"a": "git+NEW#v1", "b": "git+NEW"'),
         ("package-lock.json", "git+ssh://git@github.com/acme/lib.git#a", "git+NEW#a"),
         ("package.json", '"@acme/lib": "github:acme/lib-docs", "bugs": "https://github.com/acme/lib/issues"', None),
+        ("pnpm-lock.yaml", "{repo: git@github.com:acme/lib.git, type: git}", "{repo: NEW, type: git}"),
+        ("pnpm-workspace.yaml", "lib: github:acme/lib#v1", "lib: git+NEW#v1"),
         ("go.mod", "require github.com/acme/lib v1.0.0", None),
     ],
 )
@@ -185,6 +191,61 @@ def test_only_git_addresses_of_the_clone_are_replaced(path, before, after):
     addresses = ["file:///code/lib", "git@github.com:acme/lib.git"]
 
     assert replace_addresses(path, before, addresses, "NEW") == (after or before)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_from_github", [False, True])
+def test_pnpm_installs_from_a_lock_file_with_replaced_addresses(is_from_github, tmp_path):
+    with PnpmGitKit(tmp_path / "kit") as kit:
+        bench = Workbench(kit, tmp_path)
+        commit = bench.seed_library()
+        app, address = bench.locate("app"), bench.locate("lib").as_uri()
+        kit.write_app(app, address, commit)
+        for file in (app / "package.json", app / "pnpm-lock.yaml"):
+            text = file.read_text()
+            if is_from_github:  # There pnpm locks an archive.
+                archive = f"https://codeload.github.com/acme/lib/tar.gz/{commit}"
+                text = re.sub(r"(lib@|version: )git\+\S+#\w+", rf"\1{archive}", text)
+                text = re.sub(r"resolution: .*", f"resolution: {{tarball: {archive}}}", text)
+            text = replace_addresses(
+                file.name, text, [address, "git@github.com:acme/lib"], f"https://{HOST}/acme/lib.git"
+            )
+            assert "github.com" not in text
+            file.write_text(text)
+
+        kit.run(app, *kit.setup[0], f"--store-dir={tmp_path / 'empty'}")
+
+        assert (app / "node_modules/lib/index.js").exists()
+
+
+@pytest.mark.parametrize("required", ["lib", "linter"])
+@pytest.mark.parametrize("toolchain", ["uv", "pip", "npm", "cargo", "go"])
+def test_start_gives_no_advice_on_a_library_that_only_a_tool_requires(toolchain, required):
+    entry = '[[package]]\nname = "lib"\nversion = "1.0.0"\nsource = '
+    texts = {
+        "uv": {
+            "pyproject.toml": f'[project]\nname = "app"\n[dependency-groups]\ndev = ["{required}"]',
+            "uv.lock": f'version = 1\n{entry}{{ registry = "https://registry.test" }}',
+        },
+        "pip": {
+            "requirements.txt": f"lib==1.0\n    # via {'app (pyproject.toml)' if required == 'lib' else required}\n"
+        },
+        "npm": {
+            "package.json": json.dumps({"devDependencies": {required: "1"}}),
+            "package-lock.json": '{"lockfileVersion": 3, "packages": {"node_modules/lib": {"version": "1.0.0"}}}',
+        },
+        "cargo": {
+            "Cargo.toml": f'[dependencies]\n{required} = "1"',
+            "Cargo.lock": f'{entry}"sparse+https://registry.test"',
+        },
+        "go": {"go.mod": f"module app\nrequire lib v1.0.0 {'' if required == 'lib' else '// indirect'}"},
+    }[toolchain]
+    manifests = {"package.json": '{"name": "lib"}', "go.mod": "module lib"}
+    manifests |= {"pyproject.toml": '[project]\nname = "lib"', "Cargo.toml": '[package]\nname = "lib"'}
+    files, library = ProjectFiles([*texts], texts), Library("noor/lib", ProjectFiles([*manifests], manifests))
+
+    assert find_pins(files, library)
+    assert bool(find_own_pins(files, library)) is (required == "lib")
 
 
 @pytest.mark.parametrize(
