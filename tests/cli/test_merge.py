@@ -14,9 +14,11 @@ from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
 from bot.replica_lifecycle import run_replica
+from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.clock import wall_clock
 from bot.vocabulary import HOUR, IssueId
 from tests.cli.living import STORY, WAZAA, build_bot_environment
+from tests.features.merging.pins_harness import make_trial, store_trial
 from tests.replica.harness import build_seeded_store
 
 
@@ -79,3 +81,38 @@ def test_enabling_merging_fails_and_leaves_flow_style_yaml_policy_unchanged(tmp_
     with pytest.raises(Misconfigured, match="yourself"):
         turn_on_merging(file)
     assert file.read_text() == "{owners: [acme]}"
+
+
+@pytest.mark.slow
+@pytest.mark.anyio
+async def test_merge_command_asks_whether_to_wait_for_a_release(tmp_path, monkeypatch, capfd):
+    store = build_seeded_store(STORY)
+    file = tmp_path / "ecosystem.yml"
+    file.write_text("owners: [gerivdb]\nmerge: true\n")
+    world = World(replace(store, user_tokens=store.user_tokens.set("ghp_a", store.logins["anna"])))
+    world.act(acts.OpenPull("anna", WAZAA, "Work", "", 40, {"a.py": "1"}), wall_clock() - HOUR)
+    pull = IssueId(store.repository_named(WAZAA).id, 40)
+    library = IssueId(pull.repo, 41)
+    world.act(acts.OpenPull("anna", WAZAA, "Library", "", 41, {"b.py": "1"}), wall_clock() - HOUR)
+
+    async with shell.running(world, None, tmp_path / "journal.jsonl", wall_clock) as box:
+        variables = build_bot_environment(tmp_path / "data", box.api_url)
+        del (variables["ECOS_APP_ID"], variables["ECOS_PRIVATE_KEY"], variables["ECOS_WEBHOOK_SECRET"])
+        variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
+        settings = replace(read_settings(variables), user=build_user_auth("github.com", variables), crews=None)
+        async with run_replica(settings) as replica:
+            while not {pull, library} <= {*replica.bot.state.items}:  # noqa: ASYNC110 nothing signals it
+                await asyncio.sleep(0.05)
+            assert await asyncio.to_thread(main, ("merge", "WAZAA#41", "--yes"), variables) == 0
+            while replica.bot.state.items[library].is_open_pull:  # noqa: ASYNC110 nothing signals it
+                await asyncio.sleep(0.05)
+            store_trial(replica.bot.state, make_trial(old_pins_pass=True, library=library), pull, library)
+            monkeypatch.setattr("sys.stdin", Keyboard("y\ny\n"))
+            merging = asyncio.create_task(asyncio.to_thread(main, ("merge", "WAZAA#40"), variables))
+            while not (pull in MERGE_REQUESTS.of(replica.bot.state) or merging.done()):  # noqa: ASYNC110 nothing signals it
+                await asyncio.sleep(0.05)
+            await asyncio.to_thread(main, ("merge", "WAZAA#40", "--cancel"), variables)
+            await merging
+            assert MERGE_REQUESTS.of(replica.bot.state)[pull].pulls[0].awaits_pins
+    printed = capfd.readouterr().out
+    assert printed.index("this pin stays") < printed.index("will wait until you release")

@@ -64,7 +64,7 @@ def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = 
     trial = pinned.trial or PinTrial()
     say = reader.say
     name = str(get_issue_ref(reader.audience.state, pinned.pull))
-    findings = []
+    findings: list[PinFinding] = []
     if reader.may_see_names(pinned.pull):
         findings += _list_new_sources(trial.changes, reader)
         if changes := _describe_changes(trial.changes, name, reader, in_full=in_full):
