@@ -38,7 +38,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestOffer
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
 
@@ -79,7 +79,7 @@ class MergeListing:
                 ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
                 is_for_side_branch=remote_pull.is_for_side_branch,
                 dependents=tuple(sorted(self.dependents.get(pull, ()))),
-                pins=tuple(stand_in.pin for stand_in in list_stand_ins(pull, remote_pull.head_commit, state)),
+                pins=list_unmoved_pins(pull, remote_pull.head_commit, state),
                 may_update=pull in self.updatable,
                 test_plan=plan_merge_test(
                     pull, remote_pull.head_commit, state, is_trusted=pull in self.trusted, own_offers=offers

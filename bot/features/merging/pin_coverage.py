@@ -1,7 +1,7 @@
 """Holds a new trial of pins, and the commit that moves them, against what the requester of a merge was shown."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from bot.features.merging.candidate import Hold
 from bot.features.merging.remote_repository import find_remote_repository
@@ -22,8 +22,7 @@ def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull) -> Hold | None:
     if trial is None:
         return None
     shown = pinned.trial or PinTrial()
-    known_changes = set(shown.changes)
-    names = [change.package for change in trial.changes if change not in known_changes]
+    names = [change.package for change in list_unshown_changes(trial.changes, pinned)]
     # Even without a trial, the list says which pins need a release.
     releases = {pin.package for pin in pinned.pins if pin.kind is PinKind.RELEASE}
     for pin in trial.pins:
@@ -36,32 +35,35 @@ def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull) -> Hold | None:
     return None
 
 
-def list_library_commits(changes: Iterable[PackageChange], pinned: PinnedPull) -> set[tuple[LibraryPin, str]] | None:
-    """List the new commits of the announced libraries, or return ``None`` if any other change was not shown. Pure."""
+def list_unshown_changes(changes: Iterable[PackageChange], pinned: PinnedPull) -> list[PackageChange]:
+    """List the ``changes`` that were not shown, and are no other version of a library from its own source. Pure."""
     shown = set(pinned.trial.changes if pinned.trial else ())
-    pins = {pin.package: pin for pin in pinned.pins}
-    commits = set()
-    for change in changes:
-        pin = pins.get(change.package)
-        is_commit = _COMMIT_PATTERN.fullmatch(change.version)
-        if pin and is_commit and not change.is_removed:
-            commits.add((pin, change.version))
-        is_library = pin and (change.is_removed or is_commit or pin.kind is PinKind.RELEASE)
-        has_known_source = not change.has_new_source or replace(change, version="", digest="") in shown
-        if not (change in shown or (is_library and has_known_source)):
-            return None
-    return commits
+    kinds = {pin.package: pin.kind for pin in pinned.pins}
 
-
-async def are_changes_covered(changes: Iterable[PackageChange], pinned: PinnedPull, state: State, send: Send) -> bool:
-    """Return whether the request for ``pinned`` covers a move of its pins with these ``changes``. Raises Outage."""
-    commits = list_library_commits(changes, pinned)
-    if commits is None:
-        return False
-    for pin, commit in sorted(commits, key=repr):
-        if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
+    def is_library_version(change: PackageChange) -> bool:
+        if change.package not in kinds:
             return False
+        if change.has_new_source and replace(change, version="", digest="") not in shown:
+            return False
+        return change.is_removed or kinds[change.package] is PinKind.RELEASE or _adds_commit(change)
+
+    return [change for change in changes if not (change in shown or is_library_version(change))]
+
+
+async def are_changes_covered(changes: Collection[PackageChange], pinned: PinnedPull, state: State, send: Send) -> bool:
+    """Return whether the request for ``pinned`` covers a move of its pins with these ``changes``. Raises Outage."""
+    if list_unshown_changes(changes, pinned):
+        return False
+    for pin in pinned.pins:
+        commits = {change.version for change in changes if change.package == pin.package and _adds_commit(change)}
+        for commit in sorted(commits):
+            if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
+                return False
     return True
+
+
+def _adds_commit(change: PackageChange) -> bool:
+    return not change.is_removed and _COMMIT_PATTERN.fullmatch(change.version) is not None
 
 
 async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPull, state: State, send: Send) -> bool:

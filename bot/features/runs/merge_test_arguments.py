@@ -49,6 +49,8 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """The ids of the repositories that its plan was merged into, each with the default branch's commit before that."""
     has_unmoved_pins: bool = False
     """Whether its libraries still stand in, even if they are merged."""
+    keeps_pins: bool = False
+    """Whether the request's list has said that the pins stay which need a person."""
     tried_locks: LockPatches = LockPatches()
 
 

@@ -148,7 +148,9 @@ def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[Co
     same_commit = next((result for result in earlier if result.commit == new.commit), None)
     if same_commit and not new.moved_from:
         new = replace(new, moved_from=same_commit.moved_from, moved_pins=same_commit.moved_pins)
-    results = [*(result for result in earlier if result is not same_commit), new]
+    # While a pin is kept, the result with its stand-in says what a later request must move.
+    others = (result for result in earlier if result.commit != new.commit or (new.kept_pins and result.stand_ins))
+    results = [*others, new]
     tries = [result for result in results if new.moved_from and result.moved_from == new.moved_from]
     if len(tries) > MAX_TRIES_PER_HEAD:
         results.remove(tries[0])

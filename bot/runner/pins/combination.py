@@ -10,7 +10,7 @@ from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.pins.goals import PinGoal, gather_for_goals
+from bot.runner.pins.goals import PinGoal, build_published_goal, gather_for_goals, list_chosen_targets
 from bot.runner.pins.moving import MovedPins, PinMover
 from bot.runner.testing.commit_tests import CommitTester
 from bot.vocabulary import PinKind
@@ -44,6 +44,10 @@ class CombinationBuilder:
     _libraries: dict[int, Sibling] = field(default_factory=dict, init=False)
     """Each library that was needed so far, with its own pins moved."""
 
+    @property
+    def needs_person(self) -> bool:
+        return self.needs_release or self.needs_move_by_hand
+
     async def build(self, lock_patch: str) -> Combination:
         stood_in = [row.sibling.remote.id for row in self.surroundings.stand_ins]
         return await self._move_pins(self.head, stood_in, lock_patch)
@@ -55,7 +59,7 @@ class CombinationBuilder:
         libraries = [await self._prepare_library(sibling) for sibling in others if sibling.remote.id in stood_in]
         files = await read_project_files(parts.workspaces.get_clone(base.remote).git, head.commit)
         pinned = await list_sibling_pins(parts.profile, base.repository, files, libraries)
-        goals = [await self._choose_goal(row) for row in pinned]
+        goals = [await self._choose_goal(row, pinned) for row in pinned]
         unreleased = [goal for goal in goals if await _lacks_release(goal)]
         due = [goal for goal in goals if not (self.keeps_unreleased and goal in unreleased)]
 
@@ -85,16 +89,18 @@ class CombinationBuilder:
             self._libraries[remote.id] = await _add_commit(sibling, combination.move.commit)
         return self._libraries[remote.id]
 
-    async def _choose_goal(self, pinned: PinnedSibling) -> PinGoal:
+    async def _choose_goal(self, pinned: PinnedSibling, others: Sequence[PinnedSibling]) -> PinGoal:
         sibling = pinned.sibling
         merged_pulls = () if sibling.is_unmerged else sibling.pull_numbers
         history = await LibraryHistory.fetch(self.tester.parts, sibling.repository, sibling.remote, merged_pulls)
+        if chosen := await list_chosen_targets(pinned, history, others):
+            return build_published_goal(pinned, history, chosen[0])
         target = sibling.commit if pinned.pin.kind is PinKind.COMMIT else ""
         return PinGoal(pinned, history, target, is_published=target in history.refs.values())
 
 
 async def _lacks_release(goal: PinGoal) -> bool:
-    return goal.pin.kind is PinKind.RELEASE and not await goal.history.list_releases(goal.pin)
+    return not (goal.target or await goal.history.list_releases(goal.pin))
 
 
 async def _add_commit(sibling: Sibling, scratch: str) -> Sibling:

@@ -1,7 +1,7 @@
 """Says where a pin is to go, and lets a checkout find its library there."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
@@ -11,6 +11,7 @@ from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import PinnedSibling
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
+from bot.toolchains.table import find_pins
 from bot.toolchains.tags import is_same_version
 from bot.toolchains.toolchain import MoveTarget, Pin
 from bot.vocabulary import PinKind
@@ -56,6 +57,31 @@ class PinGoal:
             is_published=self.is_published,
             sibling_name="" if self.target else self.pinned.sibling.name,
         )
+
+
+def build_published_goal(pinned: PinnedSibling, history: LibraryHistory, target: str) -> PinGoal:
+    if pinned.pin.kind is PinKind.COMMIT:
+        pinned = replace(pinned, sibling=replace(pinned.sibling, commit=target))
+    return PinGoal(pinned, history, target)
+
+
+async def list_chosen_targets(
+    pinned: PinnedSibling, history: LibraryHistory, others: Sequence[PinnedSibling]
+) -> list[str]:
+    """List the commits or releases with the merged work of ``pinned`` that the project's ``others`` pin already.
+
+    Most installers take only one version of a library.
+    """
+    targets = []
+    for other in others:
+        for pin in find_pins(other.library.files, pinned.library):
+            if not history.merged_commit or (pin.package, pin.kind) != (pinned.pin.package, pinned.pin.kind):
+                continue
+            if pin.kind is PinKind.RELEASE and not await history.lacks_merged_work(pin):
+                targets.append(pin.current)
+            elif await history.is_merge_or_descendant(pin.current):
+                targets.append(await history.find_commit(pin))
+    return targets
 
 
 async def gather_for_goals(

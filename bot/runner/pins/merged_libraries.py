@@ -1,7 +1,7 @@
 """Finds the pins of a pull request that lack the merged work of their libraries, and what they can move to."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from bot.features.runs.pin_arguments import PinJobLibrary
 from bot.record.pins import KeptPin
@@ -11,7 +11,7 @@ from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.parts import RunnerParts
-from bot.runner.pins.goals import PinGoal
+from bot.runner.pins.goals import PinGoal, build_published_goal, list_chosen_targets
 from bot.toolchains.table import find_pins
 from bot.toolchains.tags import is_same_version
 from bot.toolchains.toolchain import ProjectFiles
@@ -30,10 +30,7 @@ class OutdatedPin:
     def choose_goal(self, position: int) -> PinGoal:
         """Return the target at ``position``, or the last."""
         target = self.targets[min(position, len(self.targets) - 1)]
-        pinned = self.pinned
-        if pinned.pin.kind is PinKind.COMMIT:
-            pinned = replace(pinned, sibling=replace(pinned.sibling, commit=target))
-        return PinGoal(pinned, self.history, target)
+        return build_published_goal(self.pinned, self.history, target)
 
 
 def describe_kept_pin(pinned: PinnedSibling) -> KeptPin:
@@ -93,10 +90,8 @@ async def _is_outdated(pinned: PinnedSibling, history: LibraryHistory, base_file
 
 
 async def _list_targets(pinned: PinnedSibling, history: LibraryHistory, others: Sequence[PinnedSibling]) -> list[str]:
+    chosen = await list_chosen_targets(pinned, history, others)
     if pinned.pin.kind is PinKind.RELEASE:
         releases = await history.list_releases(pinned.pin)
-        return [*dict.fromkeys((*releases[:2], *releases[-1:]))]
-    # Most installers take one commit of a library, so the one that another library has chosen comes first.
-    pins = (pin for other in others for pin in find_pins(other.library.files, pinned.library))
-    chosen = [await history.find_commit(pin) for pin in pins if await history.is_merge_or_descendant(pin.current)]
+        return [*dict.fromkeys((*chosen, *releases[:2], *releases[-1:]))]
     return [*dict.fromkeys((*chosen, pinned.sibling.commit, history.tip))]

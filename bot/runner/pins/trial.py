@@ -18,7 +18,7 @@ from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.wording import describe_new_failures
 
 _OUTAGE_PATTERN = re.compile(
-    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC|E5\d\d|E429|ERR_PNPM_FETCH_(?:5\d\d|429))\b"
+    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC|(?:code E|ERR_PNPM_FETCH_)(?:5\d\d|429))\b"
     r"|(?i:connection (?:refused|reset|timed out)|operation timed out|read timed out|i/o timeout|no space left"
     r"|could(?:n't| not) (?:resolve host|connect)|name resolution|no such host|dns error|error sending request"
     r"|network is unreachable|failed to establish a new connection|too many 5\d\d error|returned error: 5\d\d"
@@ -54,15 +54,24 @@ class PinTrialRun:
     """The commit on which the real move will be made."""
     earlier: LockPatches = LockPatches()
     """Those of the last trial, so that a new one shows the same packages if it can."""
+    keeps_pins: bool = False
+    """Whether a person has asked to merge without the pins that need them."""
 
     async def run(self) -> tuple[PinTrial, LockPatches]:
         """Try it with all pins moved. If some need a person, also try it with those as they are."""
         builder = self._make_builder(keeps_unreleased=False)
-        moved = await self._try_combination(builder, self.earlier.all_moved)
-        needs_person = builder.needs_release or builder.needs_move_by_hand
-        kept = await self._try_old_pins() if needs_person else None
+        try:
+            moved = await self._try_combination(builder, self.earlier.all_moved)
+        except TrialFailed:
+            # A library that has kept its own pin by now may exclude the new version.
+            kept = await self._try_old_pins() if self.keeps_pins else None
+            if kept is None:
+                raise
+            moved = kept
+        else:
+            kept = await self._try_old_pins() if builder.needs_person else None
         trial = await describe_trial(self.judge.tester.parts, builder.head, moved, kept)
-        if needs_person:
+        if kept or builder.needs_person:
             trial = replace(trial, do_old_pins_pass=kept is not None)
         return trial, LockPatches(await self._build_patch(moved), await self._build_patch(kept) if kept else "")
 

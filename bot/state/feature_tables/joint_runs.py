@@ -5,7 +5,7 @@
 
 from bot.frozen import dataclass
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
@@ -130,7 +130,7 @@ def find_last_dependency_merge_time(pull: IssueId, state: State) -> Instant:
     A CI run that began earlier proves nothing. The result is ``FOREVER`` while one of them is unmerged, and 0
     if there are none. It is also ``FOREVER`` while ``pull`` may still pin an old version of their code.
     """
-    if list_stand_ins(pull, state.head_commits.get(pull, ""), state):
+    if may_fail_for_old_pins(pull, state):
         return FOREVER
     times = []
     for needed_pull in list_needed_pulls(pull, state):

@@ -6,7 +6,7 @@ A trial is part of each test of a merge that has stand-ins. The first such test 
 from bot.record.pins import PinTrial
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
-from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins
+from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins, list_unmoved_pins
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, PinStage
@@ -18,7 +18,7 @@ MAX_FAILURES_PER_HEADS = 2
 
 def find_last_trial(pull: IssueId, head: str, state: State) -> PinTrial | None:
     """Return the newest trial of the pins that ``head`` has yet to move. A failure counts only for its own commits."""
-    if not list_stand_ins(pull, head, state):
+    if not list_unmoved_pins(pull, head, state):
         return None
     current = _list_current_tests(pull, head, state)
     for test in reversed(list_finished_tests(pull, state)):

@@ -1,14 +1,15 @@
 """The table of the tests that runners have passed on the commits of pull requests, and what follows for their pins.
 
 A sibling *stands in* if the tests used its code in place of the version that the commit pins. Such a pull
-request must pass without it before it is merged. ``features/runs`` writes the table.
+request must have that pin moved, and pass without the stand-in, before it is merged.
+``features/runs`` writes the table.
 """
 
 from bot.frozen import dataclass
 from bot.record.pins import KeptPin
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.merge_tests import UncheckedCommand
-from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, is_awaiting_merge
+from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, find_merge_request, is_awaiting_merge
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
@@ -81,7 +82,7 @@ class PinObstacle:
 @dataclass(frozen=True, slots=True)
 class PullTests:
     results: tuple[CommitResult, ...] = ()
-    """The newest result of each tested commit, oldest first."""
+    """The newest result of each tested commit, oldest first. One that keeps pins follows that with stand-ins."""
     obstacle: PinObstacle | None = None
 
 
@@ -100,7 +101,7 @@ def get_pull_tests(pull: IssueId, state: State) -> PullTests:
 
 def find_commit_result(pull: IssueId, commit: str, state: State) -> CommitResult | None:
     results = get_pull_tests(pull, state).results
-    return next((result for result in results if result.commit == commit), None)
+    return next((result for result in reversed(results) if result.commit == commit), None)
 
 
 def is_run_with_token(name: str, state: State) -> bool:
@@ -112,13 +113,31 @@ def is_run_with_token(name: str, state: State) -> bool:
     return any(result.is_remote and result.profile == name for result in results)
 
 
+def are_old_pins_accepted(pull: IssueId, state: State) -> bool:
+    """Return whether a person's request merges ``pull`` without waiting for the pins that need them."""
+    merge = find_merge_request(pull, state)
+    return merge is not None and not (merge[1].has_stopped or merge[1].awaits_pins)
+
+
+def is_pinning_finished(pull: IssueId, result: CommitResult, state: State) -> bool:
+    """Return whether the commit of ``result`` may merge with its pins. Each request decides anew on kept ones."""
+    return not result.stand_ins and (not result.kept_pins or are_old_pins_accepted(pull, state))
+
+
+def may_fail_for_old_pins(pull: IssueId, state: State) -> bool:
+    """Return whether the head of ``pull`` may need code that only its stand-ins had, and that CI lacks."""
+    head = state.head_commits.get(pull, "")
+    own_result = find_commit_result(pull, head, state)
+    return bool(own_result.stand_ins if own_result else list_stand_ins(pull, head, state))
+
+
 def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> CommitResult | None:
-    """Return the newest result of ``pull`` that needed stand-ins, unless ``head`` has passed without any.
+    """Return the newest result of ``pull`` that needed stand-ins, unless the pins of ``head`` are settled.
 
     While there is one, ``head`` may pin an old version of a library. No other code decides that.
     """
     own_result = find_commit_result(pull, head, state)
-    if own_result is not None and not own_result.stand_ins:
+    if own_result is not None and is_pinning_finished(pull, own_result, state):
         return None
     newest_first = reversed(get_pull_tests(pull, state).results)
     return next((result for result in newest_first if result.stand_ins), None)
@@ -128,6 +147,13 @@ def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[UsedStandIn,
     """List the stand-ins without which ``head`` has not passed yet."""
     result = find_result_with_stand_ins(pull, head, state)
     return result.stand_ins if result else ()
+
+
+def list_unmoved_pins(pull: IssueId, head: str, state: State) -> tuple[LibraryPin, ...]:
+    """List the pins that a new request to merge ``head`` is about, also those that the running one has kept."""
+    own_result = find_commit_result(pull, head, state)
+    has_kept_pins = own_result is not None and own_result.kept_pins
+    return tuple(stand_in.pin for stand_in in list_stand_ins(pull, "" if has_kept_pins else head, state))
 
 
 def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:

@@ -21,7 +21,7 @@ from bot.state.feature_tables.joint_runs import (
     list_pull_members,
     may_need_unmerged_work,
 )
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, TextId, UserId
@@ -218,9 +218,7 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
     if get_repair_state(pull, state).withheld_question:
         return []
     failed_ci_runs = [*list_failed_head_runs(pull, state)]
-    if failed_ci_runs and (
-        may_need_unmerged_work(pull, state) or list_stand_ins(pull, state.head_commits[pull], state)
-    ):
+    if failed_ci_runs and (may_need_unmerged_work(pull, state) or may_fail_for_old_pins(pull, state)):
         return []
     repairable = []
     for run in failed_ci_runs:

@@ -368,10 +368,10 @@ def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_p
     pinned, parent, is_only_pins, is_covered, monkeypatch
 ):
     async def read_diff(remote, *commits_and_packages):
-        assert commits_and_packages == (HEAD, NEW, {"uv": {"lib"}})
-        return is_only_pins
+        assert commits_and_packages == (HEAD, NEW, [("uv", "lib")])
+        return set() if is_only_pins else None
 
-    monkeypatch.setattr("bot.features.merging.pin_commit.moves_only_pins", read_diff)
+    monkeypatch.setattr("bot.features.merging.pin_commit.fetch_package_changes", read_diff)
     desk = CannedDesk(pin(**pinned), answers={PULL: show_pull(head=NEW)})
     if parent:
         desk.put(PULL_TESTS, LIB, PullTests((CommitResult(NEW, TIP, "kilo", moved_from=parent),)))

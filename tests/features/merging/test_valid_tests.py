@@ -7,6 +7,8 @@ import pytest
 
 from bot.features.merging.tested import judge_merge_test
 from bot.features.merging.testers import must_test_later, plan_merge_test
+from bot.features.runs.pin_facts import add_result
+from bot.record.pins import KeptPin, PinTrial
 from bot.state.feature_tables.merge_tests import (
     MERGE_TESTS,
     MergedFiles,
@@ -15,8 +17,16 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     UncheckedCommand,
 )
-from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan, UntestedReason
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn, find_pin_stage
+from bot.state.feature_tables.merges import LibraryPin, MergeStage, MergeTestPlan, UntestedReason
+from bot.state.feature_tables.pull_tests import (
+    PULL_TESTS,
+    CommitResult,
+    PullTests,
+    UsedStandIn,
+    find_pin_stage,
+    list_unmoved_pins,
+    may_fail_for_old_pins,
+)
 from bot.vocabulary import IssueId, PinKind, PinStage
 from tests.features.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
 from tests.features.merging.judge_harness import APP, LIB, REQUEST_ENTRY, list_rows
@@ -107,13 +117,23 @@ def test_one_untrusted_dependency_puts_the_test_off_until_its_merge():
     assert must_test_later(pin(test_plan=PLAN), [pin(APP), untrusted], CannedDesk().state)
 
 
-@pytest.mark.parametrize(("has_passed", "cause"), [(False, "test-due"), (True, None)])
-def test_dependent_is_tested_with_its_stand_in_before_its_library_is_merged(has_passed, cause):
+TRIALS = {
+    "none": ([], "test-due"),
+    "by a runner that tries no pins": ([make_test()], None),
+    "earlier, without a trial": ([make_test(entry=EARLIER)], "test-due"),
+    "earlier trial": ([make_test(entry=EARLIER, trial=PinTrial())], None),
+    "failed trial": ([make_test("failed", trial=PinTrial(has_failed=True))], "pins-failed"),
+    "trial with news": ([make_test(trial=PinTrial(needs_review=True))], "pins-changed"),
+}
+
+
+@pytest.mark.parametrize(("tests", "cause"), **list_rows(TRIALS))
+def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_library_is_merged(tests, cause):
     desk = CannedDesk(pin(APP), pin(test_plan=PLAN))
     desk.link(LIB, APP)
     stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
     desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, stand_ins=(stand_in,)),)))
-    desk.put(MERGE_TESTS, LIB, (make_test(has_stand_ins=True),) if has_passed else ())
+    desk.put(MERGE_TESTS, LIB, tuple(replace(test, has_stand_ins=True) for test in tests))
     hold = asyncio.run(judge_merge_test(desk.make_candidate(1), desk.send))
     assert (hold and hold.note.cause) == cause
 
@@ -125,3 +145,19 @@ def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, s
     desk = CannedDesk()
     desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, commit="first", stand_ins=(stand_in,)), RESULT)))
     assert find_pin_stage(LIB, head, desk.state) is stage
+
+
+@pytest.mark.parametrize(
+    ("request_fields", "is_settled"),
+    [({}, True), ({"awaits_pins": True}, False), ({"stage": MergeStage.CHECKS_FAILED}, False), ({"pull": APP}, False)],
+)
+def test_kept_pin_is_settled_only_for_a_request_that_does_not_wait_for_it(request_fields, is_settled):
+    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.RELEASE), ())
+    results = (replace(RESULT, stand_ins=(stand_in,)),)
+    desk = CannedDesk(pin(**request_fields))
+    desk.put(PULL_TESTS, LIB, PullTests(add_result(results, replace(RESULT, kept_pins=(KeptPin(APP.repo, "app"),)))))
+    desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)
+
+    assert (find_pin_stage(LIB, HEAD, desk.state) is None) is is_settled
+    assert list_unmoved_pins(LIB, HEAD, desk.state) == (stand_in.pin,)
+    assert not may_fail_for_old_pins(LIB, desk.state)

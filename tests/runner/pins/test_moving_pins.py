@@ -168,7 +168,7 @@ async def test_rejected_library_starts_no_pin_job(submodule):
 
 
 @pytest.mark.long
-async def test_pull_request_that_passes_with_its_old_pin_gets_no_commit(submodule):
+async def test_pull_request_that_passes_with_its_old_pin_gets_the_new_one_all_the_same(submodule):
     plan = submodule
     plan.lab.scripts.set(APP_ISSUE, Step(write={"README.md": "An app.\n"}))
     await plan.run_once()
@@ -176,7 +176,7 @@ async def test_pull_request_that_passes_with_its_old_pin_gets_no_commit(submodul
 
     await plan.run_once()
 
-    assert plan.list_app_subjects() == ["Show the half"]
+    assert plan.run_git("web", "rev-parse", f"{plan.get_branch().head}:lib") == plan.run_git("api", "rev-parse", "main")
     assert (await plan.machine.parts.bot.call(CHORES, ListChores())).pins == ()
 
 
@@ -290,24 +290,21 @@ async def test_pin_command_that_fails_is_named_and_uses_no_attempt(released, com
 
 
 @pytest.mark.long
-async def test_upper_bound_waits_for_a_person_who_is_told_to_raise_it(tmp_path):
+async def test_upper_bound_that_excludes_the_release_goes_to_an_agent_who_is_told_to_raise_it(tmp_path):
     async with open_pinned_plan(tmp_path, UvKit) as plan:
         await plan.run_once()
         await plan.merge_library_by_hand()
         await plan.release()
-        branch = plan.get_branch().ref.name
-        bounded = {
-            path: f"{read_app_file(plan, path)}\n".replace('>=1.0"', '>=1.0,<1.1"')
-            for path in ("pyproject.toml", "uv.lock")
-        }
-        head = await plan.push("web", bounded, branch)
+        files = {path: f"{read_app_file(plan, path)}\n" for path in ("pyproject.toml", "uv.lock")}
+        bounded = {path: text.replace('>=1.0"', '>=1.0,<1.1"') for path, text in files.items()}
+        await plan.push("web", bounded, plan.get_branch().ref.name)
+        plan.lab.scripts.set(APP_ISSUE, Step(write=files))
 
         await plan.run_once()
+        await plan.run_once()
 
-        assert plan.get_branch().head == head
-        assert "waits for you: move its pin" in await plan.run_command("brief")
-        log = plan.machine.parts.folder.get_issue_files(APP_PULL).log
-        assert "Raise the upper bound" in log.read_text()
+        assert "Raise the upper bound" in plan.read_prompts()[-1]
+        await plan.check_fresh_clone("web", plan.get_branch().ref.name)
 
 
 async def test_pin_command_that_writes_a_new_registry_into_a_lock_file_pushes_nothing(released):

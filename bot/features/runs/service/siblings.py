@@ -2,8 +2,6 @@
 
 from collections.abc import Callable, Iterable
 
-from msgspec.structs import replace
-
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
@@ -11,7 +9,7 @@ from bot.features.runs.pin_arguments import MAX_PULLS_PER_SIBLING, ListPrivateDe
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_needed_pulls, list_pull_members
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, ItemState, RepoId, RepoName, Visibility
@@ -58,11 +56,8 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
                 id=sibling_repo,
                 branch=branches.get(sibling_repo, ""),
                 pull_requests=tuple(numbers[-MAX_PULLS_PER_SIBLING:]),
+                stand_ins=_list_stood_in_repos(caller, [IssueId(sibling_repo, number) for number in numbers]),
             )
-    for pull in needed_pulls:
-        if pull.repo in allowed and not has_state(pull, ItemState.MERGED, state):
-            stood_in = {used.pin.repo for used in list_stand_ins(pull, state.head_commits.get(pull, ""), state)}
-            allowed[pull.repo] = replace(allowed[pull.repo], stand_ins=tuple(sorted(stood_in & allowed.keys())))
     return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 
 
@@ -87,6 +82,13 @@ async def _resolve_own_repository(caller: Caller, name: str) -> RepoId:
     if repo not in caller.works:
         raise UserMistake(f"{caller.holder} may not work in {name}")
     return repo
+
+
+def _list_stood_in_repos(caller: Caller, pulls: Iterable[IssueId]) -> tuple[RepoId, ...]:
+    """List the libraries whose pins the open ones of ``pulls`` have yet to move."""
+    heads = caller.state.head_commits
+    pins = (pin for pull in pulls if pull in heads for pin in list_unmoved_pins(pull, heads[pull], caller.state))
+    return tuple(sorted({pin.repo for pin in pins} & caller.sees))
 
 
 def _list_merged_pulls(items: Iterable[IssueId], state: State) -> list[IssueId]:

@@ -1,12 +1,13 @@
 """Converts a trial of pins to the form in which it is stored, and gives its lock files to later jobs."""
 
-import msgspec
+import json
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.runs.merge_test_arguments import ReportMergeTest
 from bot.features.runs.pin_arguments import MAX_PACKAGE_CHANGES, MAX_SIBLINGS_PER_RESULT, MAX_STALE_FILES, LockPatches
 from bot.frozen import replace
+from bot.record.plain import from_plain, to_plain
 from bot.record.proof import clean_record
 from bot.record.text import Text
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
@@ -28,7 +29,7 @@ def add_trial(
     )
     if report.tried_locks == LockPatches():
         return replace(test, trial=trial), []
-    text = calls.build_text(msgspec.json.encode(report.tried_locks).decode(), pull)
+    text = calls.build_text(json.dumps(to_plain(report.tried_locks)), pull)
     agent = "" if caller.for_terminal else caller.holder.agent
     return replace(test, trial=trial, tried_locks=text.id, remote_agent=agent), [text]
 
@@ -42,4 +43,4 @@ def read_tried_locks(pull: IssueId, caller: Caller) -> LockPatches:
     if test.remote_agent and (caller.for_terminal or test.remote_agent != caller.holder.agent):
         return LockPatches()
     text = caller.ports.history.get_text(test.tried_locks)
-    return msgspec.json.decode(text, type=LockPatches) if text else LockPatches()
+    return from_plain(LockPatches, json.loads(text)) if text else LockPatches()

@@ -159,7 +159,8 @@ class _MergeTestRun:
             self._new_failures = judgement.name_new_failures()
             return "failed"
         if surroundings.stand_ins and job.has_unmoved_pins:
-            self._trial, self._tried_locks = await PinTrialRun(judge, job.heads[-1].commit, job.tried_locks).run()
+            trial_run = PinTrialRun(judge, job.heads[-1].commit, job.tried_locks, job.keeps_pins)
+            self._trial, self._tried_locks = await trial_run.run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"

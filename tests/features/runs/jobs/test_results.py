@@ -7,12 +7,14 @@ from msgspec import structs
 
 from bot.errors import UserMistake
 from bot.features.runs.merge_test_arguments import ReportedFiles, ReportMergeTest
-from bot.features.runs.pin_arguments import PassedTests, PinTarget, ReportPins
+from bot.features.runs.pin_arguments import LockPatches, PassedTests, PinTarget, ReportPins
 from bot.features.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.runs.service.jobs.pins import PinJobs
+from bot.features.runs.service.trial_results import read_tried_locks
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern
+from bot.record.pins import KeptPin, PinTrial
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
@@ -151,3 +153,32 @@ async def test_commit_counts_as_a_runners_own_only_if_it_moves_pins(moved, paren
     await kind.record_result(await build_pinning_caller(), PIN_LEASE, report)
 
     assert [call.result.moved_from for call in kind.calls.submitted] == [parent]
+
+
+@pytest.mark.parametrize(
+    ("rows", "may_keep"), [([], False), ([request_merge()], True), ([request_merge(awaits_pins=True)], False)]
+)
+async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows, may_keep):
+    kind = PinJobs(RecordingCalls(), None)
+    caller = await build_pinning_caller(*rows)
+    passed = PassedTests(commit="head", base="base")
+    report = ReportPins(PROFILE, "acme/api#9", "head", passed, kept=(KeptPin(WEB, "web"),))
+
+    assert (await kind.build_order(caller, PIN_LEASE)).may_keep_pins is may_keep
+    assert await kind.record_result(caller, PIN_LEASE, report) is may_keep
+    assert [call.result.kept_pins for call in kind.calls.submitted] == [report.kept] * may_keep
+
+
+@pytest.mark.parametrize(
+    ("change", "is_given"), [({}, True), ({"remote_agent": ""}, True), ({"remote_agent": "other"}, False)]
+)
+async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change, is_given):
+    kind, caller, lease = await lease_merge_test()
+    await kind.record_result(caller, lease, structs.replace(REPORT, trial=PinTrial(), tried_locks=LockPatches("patch")))
+    [test] = (call.test for call in kind.calls.submitted)
+    assert test.remote_agent == caller.holder.agent
+
+    state = build_state(*build_agent_rows(), (MERGE_TESTS, PULL, (replace(test, **change),)))
+    reader = await AccessHarness(state, texts={test.tried_locks: test.tried_locks}).build_caller()
+
+    assert read_tried_locks(PULL, reader) == LockPatches("patch" if is_given else "")

@@ -25,11 +25,13 @@ from bot.state.feature_tables.pull_tests import (
     CommitResult,
     MovedPin,
     PinObstacle,
+    are_old_pins_accepted,
     find_pin_obstacle,
     find_pin_result,
     find_pin_stage,
     find_result_with_stand_ins,
     get_pull_tests,
+    is_pinning_finished,
 )
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, PinStage, RepoId
@@ -54,7 +56,13 @@ class PinJobs(JobKind[types.ReportPins]):
             yield replace(
                 describe_pull_job(self.name, pull, result.profile, state),
                 version=repr(
-                    (head, stage.value, result.stand_ins, _map_named_releases(pull, state), _may_keep_pins(pull, state))
+                    (
+                        head,
+                        stage.value,
+                        result.stand_ins,
+                        _map_named_releases(pull, state),
+                        are_old_pins_accepted(pull, state),
+                    )
                 ),
                 is_retry=stage is not PinStage.DUE,
                 pause=pause if stage is PinStage.RELEASE else None,
@@ -77,7 +85,7 @@ class PinJobs(JobKind[types.ReportPins]):
         passed, texts = build_commit_result(self.calls, caller, pull, result.passed)
         if passed:
             kept = tuple(clean_record(pin, str) for pin in result.kept if pin.repo in caller.sees)
-            if kept and not _may_keep_pins(pull, caller.state):
+            if kept and not are_old_pins_accepted(pull, caller.state):
                 return False
             # After a merge of the base, the pins have moved already.
             earlier = None if result.moved else find_pin_result(pull, caller.state)
@@ -117,12 +125,6 @@ def _find_start_of_wait(pull: IssueId, result: CommitResult, state: State) -> In
 def _map_named_releases(pull: IssueId, state: State) -> dict[RepoId, str]:
     merge = find_merge_request(pull, state)
     return {pin.repo: pin.release for pin in merge[1].pins if pin.release} if merge else {}
-
-
-def _may_keep_pins(pull: IssueId, state: State) -> bool:
-    """Return whether a person has asked for the merge of ``pull`` without waiting for all its pins."""
-    merge = find_merge_request(pull, state)
-    return merge is not None and is_awaiting_merge(pull, state) and not merge[1].awaits_pins
 
 
 def _find_newest_head(pull: IssueId, state: State) -> str:
@@ -170,9 +172,9 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
         libraries=tuple(dict.fromkeys(libraries)),
         tested_commit=result.commit,
         only_in_workspace=result.only_in_workspace,
-        finished_commits=tuple(other.commit for other in results if not other.stand_ins),
+        finished_commits=tuple(other.commit for other in results if is_pinning_finished(pull, other, state)),
         is_awaited=is_awaiting_merge(pull, state),
-        may_keep_pins=_may_keep_pins(pull, state),
+        may_keep_pins=are_old_pins_accepted(pull, state),
         have_old_pins_failed=trial is not None and trial.do_old_pins_pass is False,
         tried_locks=read_tried_locks(pull, caller),
     )

@@ -1,0 +1,62 @@
+"""Which texts still name an old pin, and which failures of an installer are not the work's."""
+
+import pytest
+
+from bot.runner.pins.stale_files import build_old_pin_pattern
+from bot.runner.pins.trial import is_outage
+from bot.toolchains.toolchain import Pin
+from bot.vocabulary import PinKind
+
+COMMIT = "0123456789abcdef" * 2 + "01234567"
+
+
+@pytest.mark.parametrize(
+    ("text", "is_stale"),
+    [
+        (f"ARG REVISION={COMMIT}", True),
+        ("pip install git+https://git.example/acme/api.git@v1.0", True),
+        ("npm install github:acme/api#0123456", True),
+        ('acme-api = { git = "https://git.example/acme/api", tag = "v1.0" }', True),
+        ("repository: acme/api\n  ref: v1.0\n", True),
+        ("https://git.example/acme/api/archive/refs/tags/v1.0.zip", True),
+        ("acme/api@v1.0.1", False),
+        ("acme/other-api@v1.0", False),
+        ("Call 0123456 for v1.0", False),
+    ],
+)
+def test_old_commit_is_found_by_its_id_or_its_tag(text, is_stale):
+    pattern = build_old_pin_pattern(Pin("uv", "acme-api", PinKind.COMMIT), "api", COMMIT, ["v1.0"])
+    assert bool(pattern.search(text)) is is_stale
+
+
+@pytest.mark.parametrize(
+    ("text", "is_stale"),
+    [
+        ("Acme_API[fast]==1.0", True),
+        ('name = "acme-api"\r\nversion = "1.0"', True),
+        ('"acme-api": "1.0",', True),
+        ("acme-api>=1.0", False),
+        ("acme-api==1.0.5", False),
+        ("acme-api==1.01", False),
+        ("units==1.0", False),
+    ],
+)
+def test_old_release_is_found_where_it_is_the_only_allowed_version(text, is_stale):
+    pattern = build_old_pin_pattern(Pin("uv", "acme-api", PinKind.RELEASE), "api", "", ["1.0"])
+    assert bool(pattern.search(text)) is is_stale
+
+
+@pytest.mark.parametrize(
+    ("output", "expected"),
+    [
+        ("npm error code ECONNREFUSED", True),
+        ("Caused by: error sending request for url", True),
+        ("HTTP status server error (503 Service Unavailable)", True),
+        ("npm error code E503", True),
+        ("app.py:1:80: E501 line too long", False),
+        ("npm error code ERESOLVE", False),
+        ("No solution found when resolving dependencies", False),
+    ],
+)
+def test_registry_that_is_down_is_no_failure_of_the_work(output, expected):
+    assert is_outage(output) is expected
