@@ -25,12 +25,14 @@ _PATCHED_MANIFEST = f"{MOVE_FOLDER}/patched-cargo.toml"
 def plan_crate_moves(request: MoveRequest) -> PinMove:
     from_registry = [target for target in request.targets if target.pin.kind is PinKind.RELEASE]
     versions = {target.pin.package: _choose_version(target) for target in from_registry}
+    known = _list_known_crates(request.files)
     refusals = {}
     for target in from_registry:
         name = target.pin.package
         if conflict := _find_conflict(request.files, target, versions[name]):
             return PinMove(conflict=conflict)
-        if not target.target and not _can_patch(target, versions[name]):
+        is_too_low = name in known and read_numbers(versions[name]) < read_numbers(target.pin.current)
+        if not target.target and (is_too_low or not versions[name]):
             refusals[name] = (
                 f"ecos cannot try {name}, since its {MANIFEST} has no version from {target.pin.current} on. "
                 "Raise that version, or move the pin yourself after the release."
@@ -57,7 +59,7 @@ def _plan_possible_moves(request: MoveRequest, versions: Mapping[str, str]) -> P
         texts[LOCK_FILE], update = draft_lock(request, releases)
         commands.append(update)
         # cargo passes over a release or a patch that does not fit. These commands fail then.
-        required = [name for name, target in from_registry.items() if not target.pin.is_indirect]
+        required = sorted(from_registry.keys() & _list_known_crates(request.files))
         commands += (("cargo", "pkgid", f"{name}@{versions[name]}") for name in required)
     return PinMove(
         edits={path: text for path, text in texts.items() if text != request.files.texts[path]},
@@ -76,8 +78,9 @@ def _choose_version(target: MoveTarget) -> str:
     return own if is_declared and re.fullmatch(VERSION_PATTERN, own) else target.target
 
 
-def _can_patch(target: MoveTarget, version: str) -> bool:
-    return bool(version) and (target.pin.is_indirect or read_numbers(version) >= read_numbers(target.pin.current))
+def _list_known_crates(files: ProjectFiles) -> set[str]:
+    locked = {entry.name for entry in list_entries(files.texts.get(LOCK_FILE, ""))}
+    return locked | {declaration.crate for _, declaration in list_declared(files)}
 
 
 def _find_conflict(files: ProjectFiles, target: MoveTarget, version: str) -> str:

@@ -26,6 +26,15 @@ def find_locked_pins(lock: str, library: Library) -> list[Pin]:
             pins.setdefault(entry.name, Pin(ROW_NAME, entry.name, PinKind.COMMIT, entry.commit, ref=entry.ref))
         elif entry.is_from_registry and entry.name in crates and crates[entry.name].may_be_published:
             pins.setdefault(entry.name, Pin(ROW_NAME, entry.name, PinKind.RELEASE, entry.version))
+    # A crate of the library that a locked one newly needs will enter the lock file with it.
+    waiting = [name for name in pins if name in crates]
+    while waiting:
+        user = waiting.pop()
+        for dependency in crates[user].dependencies:
+            is_brought = "path" in dependency.settings and not dependency.settings.get("optional")
+            if is_brought and dependency.crate in crates.keys() - pins.keys():
+                pins[dependency.crate] = replace(pins[user], package=dependency.crate)
+                waiting.append(dependency.crate)
     return _complete_pins(pins.values(), crates)
 
 
@@ -46,17 +55,9 @@ def find_declared_pins(declarations: Iterable[Declaration], library: Library) ->
 
 
 def _complete_pins(found: Iterable[Pin], crates: Mapping[str, Crate]) -> list[Pin]:
-    """Return the safe pins with their folders, and an indirect one for each other crate that they bring along."""
-    waiting = list(found)
-    pins: dict[str, Pin] = {}
-    while waiting:
-        pin = waiting.pop(0)
-        if pin.package in pins or not (
-            _NAME_PATTERN.fullmatch(pin.package) and _CURRENT_PATTERN.fullmatch(pin.current)
-        ):
-            continue
-        crate = crates.get(pin.package)
-        pins[pin.package] = replace(pin, folder=crate.folder if crate else "")
-        brought = [item.crate for item in crate.dependencies if "path" in item.settings] if crate else []
-        waiting += (replace(pin, package=name, is_indirect=True) for name in brought if name in crates)
-    return list(pins.values())
+    """Return the pins that are safe in a command, with their folders."""
+    return [
+        replace(pin, folder=crates[pin.package].folder) if pin.package in crates else pin
+        for pin in found
+        if _NAME_PATTERN.fullmatch(pin.package) and _CURRENT_PATTERN.fullmatch(pin.current)
+    ]
