@@ -22,17 +22,10 @@ def projects(request, tmp_path):
 
 
 def move_and_test(projects, target, **options):
-    """Move the pins, and test the result at another path, as the runner does. Return the files."""
+    """Move the pins, test the result, and return its files."""
     moved = projects.move(target, **options)
     assert moved.returncode == 0, moved.stdout
-    folder = projects.folder
-    elsewhere = folder.with_name("tests")
-    elsewhere.mkdir(exist_ok=True)
-    projects.app.rename(elsewhere / "app")
-    projects.folder = elsewhere
     projects.check(*projects.kit.setup, *projects.kit.test)
-    projects.app.rename(folder / "app")
-    projects.folder = folder
     return read_files(projects.app)
 
 
@@ -74,11 +67,11 @@ def test_trial_takes_the_build_whatever_its_version_and_leaves_it_in_no_cache(pr
 
 @with_kits(UvKit, UvPipKit)
 def test_second_trial_at_the_same_path_takes_the_newer_build(projects):
-    move_and_test(projects, "")
+    tried = move_and_test(projects, "")
     discard_trial(projects)
     add_half(projects, "1.0.0")
 
-    move_and_test(projects, "")
+    move_and_test(projects, "", tried_locks=tried.texts)
 
 
 @with_each_installer

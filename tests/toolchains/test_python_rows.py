@@ -72,7 +72,9 @@ MOVES = [
 
 
 def plan_move(row, files, pin, target, **options):
-    return row.plan_moves(MoveRequest(PureWindowsPath(), files, (), [MoveTarget(pin, LIBRARY, target, **options)]))
+    return row.plan_moves(
+        MoveRequest(PureWindowsPath("D:/app"), files, (), [MoveTarget(pin, LIBRARY, target, **options)])
+    )
 
 
 def split_versions(marked):

@@ -36,7 +36,7 @@ _SANDBOX_SYSTEM_PATHS = (
 AGENT_FILES_FOLDER = "files"
 FAILED_OUTPUT_NAME = "failed-tests.txt"
 """The name under which the agent gets the output of the last attempt's tests, beside its prompt."""
-_LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ","}
+_LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ",", "PIP_CONSTRAINT": " ", "UV_CONSTRAINT": " "}
 """The variables of links that hold lists, each with its separator."""
 
 

@@ -17,19 +17,16 @@ from pathlib import Path
 from zipfile import ZipFile
 
 
-def publish_builds(plan: Path, index: Path) -> None:
-    """Make an index of the builds that ``plan`` lists, with the constraints that hold pip and ``uv pip`` to them."""
-    wheels = {}
-    for build in json.loads(plan.read_text("utf-8")):
-        built = next(Path(build["folder"]).glob("*.whl"))
-        page = index / build["package"] / "index.html"
-        page.parent.mkdir(parents=True, exist_ok=True)
-        wheel = copy_wheel(built, page.parent, build["lowest_version"])
-        digest = sha256(wheel.read_bytes()).hexdigest()
-        page.write_text(f'<a href="{wheel.name}#sha256={digest}">{wheel.name}</a>\n', "utf-8")
-        wheels[build["package"]] = f"./{wheel.as_posix()}"
-    (index / "for-pip.txt").write_text("\n".join(wheels.values()), "utf-8")
-    (index / "for-uv.txt").write_text("\n".join(f"{name} @ {path}" for name, path in wheels.items()), "utf-8")
+def constrain_to_builds(plan_file: Path, constraints: Path) -> None:
+    """Write the constraints that hold an installer to the local builds, as a file and into the plan's manifests."""
+    plan = json.loads(plan_file.read_text("utf-8"))
+    lines = []
+    for build in plan["builds"]:
+        wheel = copy_wheel(next(Path(build["folder"]).glob("*.whl")), constraints.parent, build["lowest_version"])
+        lines.append(f"{build['package']} @ {wheel.absolute().as_uri()}")
+    constraints.write_text("\n".join(lines), "utf-8")
+    for path, text in plan["manifests"].items():
+        Path(path).write_text(text.replace(plan["placeholder"], '", "'.join(lines)), "utf-8")
 
 
 def copy_wheel(wheel: Path, folder: Path, lowest_version: str) -> Path:
@@ -98,14 +95,8 @@ def renew_export(output: Path, export: Path) -> None:
 
 def main() -> None:
     step, source, destination = sys.argv[1:]
-    if step == "publish":
-        publish_builds(Path(source), Path(destination))
-    elif step == "renew":
-        renew_export(Path(source), Path(destination))
-    elif step == "avoid-mirror":
-        avoid_mirror(Path(source), Path(destination))
-    else:
-        shutil.copyfile(source, destination)
+    steps = {"constrain": constrain_to_builds, "avoid-mirror": avoid_mirror, "renew": renew_export}
+    steps[step](Path(source), Path(destination))
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
+from pathlib import PurePath
 
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.exports import Export
@@ -24,8 +25,8 @@ from bot.vocabulary import PinKind
 GIT_VARIABLES = {"UV_NO_GITHUB_FAST_PATH": "1"}
 """Without these, uv asks GitHub's API for a branch's commit and manifest, and so misses the copy that git reads."""
 UV_PYTHON = ("uv", "run", "--no-project", "python")
-BUILDS_INDEX = f"{MOVE_FOLDER}/python-index"
-"""The index that has only the local builds."""
+BUILDS_PLACEHOLDER = "<the local builds>"
+"""An item of a list in TOML, which the constraints for the local builds replace."""
 _SCRIPT = f"{MOVE_FOLDER}/move.py"
 _RESOLVER_FLAGS = ("--no-index", "--no-sources", "--no-build", "--no-config", "--native-tls", "--system-certs")
 _RESOLVER_OPTIONS = (
@@ -124,8 +125,14 @@ def list_upgrade_options(targets: Iterable[MoveTarget]) -> Command:
     )
 
 
-def add_builds(move: PinMove, targets: Sequence[MoveTarget], python: Command, *, uses_pip: bool) -> PinMove:
-    """Add what puts the local builds among ``targets`` into ``BUILDS_INDEX``, and makes ``pip install`` take them."""
+def add_builds(
+    move: PinMove, targets: Sequence[MoveTarget], tree: PurePath, python: Command, manifests: Mapping[str, str]
+) -> PinMove:
+    """Add what makes the installers take the local builds among ``targets``.
+
+    These become constraints, since a source or an override would switch the bounds on their versions off.
+    A command writes ``manifests``, so that the project's own users do not get those texts.
+    """
     required = [
         item for target in targets for item in list_passed_requirements(target.library.files, target.pin.folder)
     ]
@@ -136,10 +143,13 @@ def add_builds(move: PinMove, targets: Sequence[MoveTarget], python: Command, *,
         builds.append({"package": pin.package, "folder": locate_build(pin.package), "lowest_version": lowest})
     if not builds:
         return move
-    plan = f"{MOVE_FOLDER}/python-builds.json"
-    constraints = {"PIP_CONSTRAINT": f"{BUILDS_INDEX}/for-pip.txt", "UV_CONSTRAINT": f"{BUILDS_INDEX}/for-uv.txt"}
-    move = replace(move, variables={**move.variables, **constraints}) if uses_pip else move
-    return add_script(move, python, ("publish", plan, BUILDS_INDEX), {plan: json.dumps(builds)})
+    plan = {"builds": builds, "manifests": manifests, "placeholder": BUILDS_PLACEHOLDER}
+    plan_file = f"{MOVE_FOLDER}/python-builds.json"
+    constraints = f"{MOVE_FOLDER}/python-builds.txt"
+    # Both installers would split a path at its spaces.
+    variables = dict.fromkeys(("PIP_CONSTRAINT", "UV_CONSTRAINT"), (tree / constraints).as_uri())
+    move = replace(move, variables={**move.variables, **variables})
+    return add_script(move, python, ("constrain", plan_file, constraints), {plan_file: json.dumps(plan)})
 
 
 def add_export(move: PinMove, export: Export, command: Command, preferred: str = "") -> PinMove:

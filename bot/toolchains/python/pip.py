@@ -154,7 +154,7 @@ class Pip(Toolchain):
         targets = [target for target in request.targets if target.pin.package not in move.refusals]
         if move.conflict or not targets:
             return move
-        move = add_builds(move, targets, python, uses_pip=True)
+        move = add_builds(move, targets, request.tree, python, manifests={})
         options = list_resolver_options(filter(self.is_install_command, request.setup))
         command = ("uv", "pip", "compile", "--refresh", *options, *list_upgrade_options(targets))
         for export in exports:

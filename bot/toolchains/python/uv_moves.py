@@ -10,7 +10,7 @@ import tomlkit
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.exports import list_exports
 from bot.toolchains.python.moves import (
-    BUILDS_INDEX,
+    BUILDS_PLACEHOLDER,
     UV_PYTHON,
     add_builds,
     add_export,
@@ -24,7 +24,6 @@ from bot.toolchains.python.uv_lock import LockedPackage, read_locked_packages
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, PinMove, ProjectFiles
 from bot.toolchains.unchecked import as_list, as_table, parse_toml
 
-_INDEX_NAME = "ecos-builds"
 _MIRROR_PLAN = f"{MOVE_FOLDER}/python-registries.json"
 
 
@@ -43,12 +42,8 @@ def plan_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> 
     if move.conflict or not targets:
         return move
     if built := [target.pin.package for target in targets if not target.target]:
-        uses_pip = any("pip" in word for command in request.setup for word in command)
-        move = add_builds(move, targets, UV_PYTHON, uses_pip=uses_pip)
-        for path, text in _redirect_to_builds({**manifests, **move.edits}, built).items():
-            # These texts are no edits, which the project's own users would get.
-            copy = f"{MOVE_FOLDER}/python-{len(move.files)}.txt"
-            move = add_script(move, UV_PYTHON, ("copy", copy, path), {copy: text})
+        redirected = _redirect_to_builds({**manifests, **move.edits}, built)
+        move = add_builds(move, targets, request.tree, UV_PYTHON, redirected)
     lock = ("uv", "lock", "--refresh", *list_resolver_options(install_commands), *list_upgrade_options(targets))
     if tried := request.tried_locks.get("uv.lock"):
         moving = {target.pin.package for target in targets}
@@ -70,10 +65,7 @@ def plan_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> 
 
 
 def _redirect_to_builds(manifests: Mapping[str, str], packages: Collection[str]) -> dict[str, str]:
-    """Return the manifests that must change so that uv looks for ``packages`` only among the local builds.
-
-    With an index, unlike with a path or an override, uv checks each bound as it does for a release.
-    """
+    """Return the manifests that must change so that uv looks for ``packages`` only among the local builds."""
     texts = {}
     for path, text in manifests.items():
         document = parse_toml(text)
@@ -81,12 +73,9 @@ def _redirect_to_builds(manifests: Mapping[str, str], packages: Collection[str])
         declared = as_table(settings, "sources")
         sources = {name: source for name, source in declared.items() if normalize_name(name) not in packages}
         if path == "pyproject.toml":
-            sources |= {name: {"index": _INDEX_NAME} for name in packages}
-            index = {"name": _INDEX_NAME, "url": f"./{BUILDS_INDEX}", "explicit": True}
-            settings["index"] = [*as_list(settings.get("index")), index]
-            # A source counts only for a package that the project itself names.
-            settings["constraint-dependencies"] = [*as_list(settings.get("constraint-dependencies")), *packages]
-        if sources != declared:
+            constraints = as_list(settings.get("constraint-dependencies"))
+            settings["constraint-dependencies"] = [*constraints, BUILDS_PLACEHOLDER]
+        if path == "pyproject.toml" or sources != declared:
             tools = {**as_table(document, "tool"), "uv": {**settings, "sources": sources}}
             texts[path] = tomlkit.dumps({**document, "tool": tools})
     return texts
@@ -104,7 +93,7 @@ def _restore_kept_commits(tried: str, others: Sequence[LockedPackage]) -> str:
 def _hold_kept_releases(tried: str, others: Sequence[LockedPackage]) -> Command:
     """Return the options that keep the old version of a library that was tried as a build, and of what that dropped."""
     packages = read_locked_packages(tried)
-    built = {package.name for package in packages if package.source.endswith(BUILDS_INDEX)}
+    built = {package.name for package in packages if MOVE_FOLDER in package.source}
     unchanged = {package.name for package in packages} - built
     names = [package.name for package in others]
     if built.isdisjoint(names):
