@@ -79,11 +79,14 @@ class RunnerMachine:
             keys[key] = tuple(ProjectCommand(row) if isinstance(row, tuple) else row for row in keys[key])
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
-    async def do_jobs(self, *kinds, only=()):
-        """Try each due job of ``kinds``, or of any kind, as a runner does that has not tried it before."""
+    def build_job_loop(self, *kinds, only=()):
         profiles = _OneProfile(self.parts, offer_profile(self.parts.profile, kinds or ALL_KINDS))
         request = TakeJob(runner=secrets.token_hex(4), only=tuple(only), stays=False)
-        loop = JobLoop(self.parts.bot, profiles, request, self.notices.append)
+        return JobLoop(self.parts.bot, profiles, request, self.notices.append)
+
+    async def do_jobs(self, *kinds, only=()):
+        """Try each due job of ``kinds``, or of any kind, as a runner does that has not tried it before."""
+        loop = self.build_job_loop(*kinds, only=only)
         await loop.run_until_idle()
         await loop.sign_off()
 
