@@ -9,35 +9,14 @@ from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.npm import APP_TEST, DOUBLE, HALF, NodeRegistry, NpmKit, format_manifest
 from tests.toolchains.kits.pnpm import PnpmKit
 from tests.toolchains.kits.static_server import pack_files
-from tests.toolchains.rows_harness import HOST, Workbench
-
-USES_HALF = "require('assert').equal(require('{}').half(4), 2);\n"
+from tests.toolchains.node_harness import USES_HALF, expect_version, open_bench, publish, seed_app
+from tests.toolchains.rows_harness import HOST
 
 
 @pytest.fixture(params=[NpmKit, PnpmKit])
 def bench(request, tmp_path):
-    with request.param(tmp_path / "kit") as kit:
-        bench = Workbench(kit, tmp_path)
-        bench.first_commit = bench.seed_library()
+    with open_bench(request.param, tmp_path) as bench:
         yield bench
-
-
-def publish(bench, name, version, code="", **fields):
-    code = code or f"exports.version = '{version}';\n"
-    files = {"package.json": format_manifest(name, version, **fields), "index.js": code}
-    bench.kit.registry.publish(files)
-
-
-def seed_app(bench, test, files=None, options=(), **fields):
-    app = bench.locate("app")
-    write_files(app, {"package.json": format_manifest("app", **fields), "test.js": test})
-    write_files(app, {".gitignore": "node_modules\n", **(files or {})})
-    bench.kit.run(app, *bench.kit.write_lock, *options)
-    bench.commit("app", {})
-
-
-def expect_version(name, version):
-    return f"require('assert').equal(require('{name}').version, '{version}');\n"
 
 
 @pytest.mark.long

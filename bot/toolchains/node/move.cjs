@@ -4,6 +4,7 @@
 "use strict";
 
 const { execFileSync } = require("node:child_process");
+const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
 
@@ -50,9 +51,10 @@ function confirmInNpmLock(name, { file, version, build }) {
     .filter(([location, entry]) => location.split("node_modules/").at(-1) === name && (entry.name ?? name) === name)
     .map(([, entry]) => entry);
   if (build) {
+    const hash = createHash("sha512").update(fs.readFileSync(build.replace("file:", ""))).digest("base64");
     // npm leaves out the address if the lock file has none for the registry.
     for (const entry of entries.filter((entry) => [version, build].includes(entry.version))) {
-      Object.assign(entry, { version, resolved: build, integrity: undefined });
+      Object.assign(entry, { version, resolved: build, integrity: `sha512-${hash}` });
     }
     const indent = /^[ \t]+/m.exec(fs.readFileSync(file, "utf8"))?.[0];
     fs.writeFileSync(file, `${JSON.stringify(lock, null, indent)}\n`);

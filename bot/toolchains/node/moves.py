@@ -2,7 +2,7 @@
 
 import json
 import posixpath
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from importlib import resources
 
@@ -10,14 +10,14 @@ from bot.toolchains.node.package_json import MANIFEST, SECTIONS, format_json, pa
 from bot.toolchains.node.pins import is_address_of
 from bot.toolchains.node.specifiers import (
     VERSION_PATTERN,
-    is_empty_range,
+    is_above_range,
     is_range,
     move_specifier,
     read_lower_bound,
 )
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, MoveTarget, PinMove, ProjectFiles, locate_build
-from bot.toolchains.unchecked import as_table, get_text
+from bot.toolchains.unchecked import Table, as_table, get_text
 from bot.vocabulary import PinKind
 
 _FOLDER = f"{MOVE_FOLDER}/node"
@@ -66,8 +66,12 @@ def format_build_specifier(package: str) -> str:
     return f"file:{_locate_archive(package)}"
 
 
+def read_own_manifest(target: MoveTarget) -> Table:
+    return read_manifest(target.library.files, posixpath.join(target.pin.folder, MANIFEST))
+
+
 def _read_own_version(target: MoveTarget) -> str:
-    return get_text(read_manifest(target.library.files, posixpath.join(target.pin.folder, MANIFEST)), "version")
+    return get_text(read_own_manifest(target), "version")
 
 
 def choose_version(target: MoveTarget) -> str:
@@ -101,7 +105,7 @@ def describe_conflict(targets: Targets, declared: Iterable[tuple[str, str]]) -> 
             continue
         if not targets[name].target and version == targets[name].pin.current:
             version = _raise_patch(version)
-        if is_empty_range(move_specifier(specifier, version)):
+        if is_above_range(version, move_specifier(specifier, version)):
             return f'The range "{specifier}" of {name} excludes its version {version}. Raise that upper bound.'
     return ""
 
@@ -119,7 +123,7 @@ def require_exactly(text: str, specifiers: Mapping[str, str]) -> str:
     """Return the text of a manifest that installs exactly these packages, whether it has named them or not."""
     manifest = dict(parse_json(text))
     for name, specifier in specifiers.items():
-        sections: Sequence[str] = [
+        sections = [
             section for section in SECTIONS if section != "peerDependencies" and name in as_table(manifest, section)
         ]
         for section in sections or ["dependencies"]:

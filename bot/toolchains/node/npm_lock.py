@@ -50,11 +50,15 @@ def omit_entries(lock: Table, locations: Collection[str], prefix: str = "") -> T
     """Return ``lock`` without the entries at ``locations``, in the format that npm reads."""
     if "packages" in lock:
         return {**lock, "packages": omit_keys(as_table(lock, "packages"), locations)}
-    nested = {
-        name: omit_entries(as_table(entry), locations, f"{location}/")
-        for name, entry in as_table(lock, "dependencies").items()
-        if (location := f"{prefix}node_modules/{name}") not in locations
-    }
+    nested: dict[str, Table] = {}
+    for name, value in as_table(lock, "dependencies").items():
+        location = f"{prefix}node_modules/{name}"
+        entry = omit_entries(as_table(value), locations, f"{location}/")
+        if location not in locations:
+            nested[name] = entry
+        elif entry["dependencies"]:
+            # npm replaces a version that fits nothing, and keeps the packages inside its entry.
+            nested[name] = {"version": "0.0.0-0", **{key: entry.get(key, {}) for key in ("requires", "dependencies")}}
     return {**lock, "dependencies": nested}
 
 

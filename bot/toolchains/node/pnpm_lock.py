@@ -4,6 +4,8 @@ import json
 from collections.abc import Collection
 from dataclasses import dataclass
 
+import yaml
+
 from bot.toolchains.node.allowed_builds import split_key
 from bot.toolchains.node.downloads import add_digest, identify_download, is_from_git, rename_package
 from bot.toolchains.node.package_json import SECTIONS, moves_only_in_groups
@@ -69,6 +71,20 @@ def _identify(key: str, resolution: Table) -> ResolvedPackage:
         address += f"&path:{resolution['path']}"
     package = identify_download(*split_key(key), address)
     return package if is_from_git(package) else add_digest(package, resolution.get("integrity"))
+
+
+def restore_entries(text: str, old_text: str) -> str:
+    """Return the lock file ``text``, in which each package that ``old_text`` has too is described as it is there."""
+    if not (parse_documents(text) and parse_documents(old_text)):
+        return old_text
+    try:
+        lock, old = (as_table([*yaml.safe_load_all(each)][-1]) for each in (text, old_text))
+    except (yaml.YAMLError, ValueError):
+        return old_text
+    entries = {key: as_table(old, "packages").get(key, entry) for key, entry in as_table(lock, "packages").items()}
+    # An earlier document locks pnpm itself.
+    earlier, separator, _ = old_text.replace("\r\n", "\n").rpartition("\n---\n")
+    return earlier + separator + yaml.safe_dump({**lock, "packages": entries}, sort_keys=False)
 
 
 def moves_only_in_lock(before: str, after: str, packages: Collection[str]) -> bool:

@@ -1,9 +1,12 @@
 """Plans how pnpm moves pins."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 
+from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.allowed_builds import split_key
+from bot.toolchains.node.downloads import format_specifier
+from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.moves import (
     MoveSteps,
     Targets,
@@ -12,23 +15,35 @@ from bot.toolchains.node.moves import (
     format_build_specifier,
     map_versions,
     move_to_target,
+    read_own_manifest,
     require_exactly,
 )
-from bot.toolchains.node.package_json import MANIFEST, format_json, read_manifest, read_members, rewrite_manifests
+from bot.toolchains.node.package_json import (
+    MANIFEST,
+    list_dependencies,
+    read_members,
+    rewrite_manifests,
+)
 from bot.toolchains.node.pins import is_address_of
-from bot.toolchains.node.pnpm_lock import LOCK_FILE
+from bot.toolchains.node.pnpm_lock import LOCK_FILE, list_locked_dependencies, list_locked_packages, restore_entries
 from bot.toolchains.node.pnpm_settings import (
-    SETTINGS_FILE,
     add_overrides,
     read_settings,
     resolve_catalogs,
     rewrite_allowed_builds,
     rewrite_catalogs,
 )
-from bot.toolchains.node.specifiers import convert_archive, force_git, is_range, read_folder, read_ref
+from bot.toolchains.node.specifiers import (
+    convert_archive,
+    force_git,
+    is_range,
+    parse_git_specifier,
+    read_folder,
+    read_ref,
+)
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import MoveRequest, PinMove, ProjectFiles
-from bot.toolchains.unchecked import as_table
+from bot.toolchains.unchecked import get_text, parse_yaml
 from bot.vocabulary import PinKind
 
 _OPTIONS = ("--lockfile-only", "--ignore-scripts")
@@ -45,7 +60,7 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
     builds = {name: format_build_specifier(name) for name in versions if name not in releases}
     steps = MoveSteps()
     if builds:
-        overridden = _override_with_builds(files, members, {name: versions[name] for name in builds})
+        overridden = _override_with_builds(files, members, targets)
         files = apply_edits(files, overridden)
         steps.add_builds(targets)
         steps.add_script("write", overridden)
@@ -53,7 +68,7 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
         return steps.build_move(edits)
 
     if (lock := choose_lock(request, LOCK_FILE, targets)) != files.texts[LOCK_FILE]:
-        steps.add_script("write", {LOCK_FILE: lock})
+        steps.add_script("write", {LOCK_FILE: _restore_old_pins(lock, files.texts[LOCK_FILE], targets)})
     options = (*_OPTIONS, *setup_options)
     update_lock = ("pnpm", "install", "--no-frozen-lockfile", *options)
     update = ("pnpm", "update", "--recursive", "--no-save", *options)
@@ -62,6 +77,7 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
     manifest = files.texts.get(MANIFEST, "{}")
     if releases:
         steps.add_script("write", {MANIFEST: require_exactly(manifest, releases)})
+        steps.add_command(*update_lock)
     if names := [name for name in targets if name not in builds]:
         steps.add_command(*update, *names)
     if releases:
@@ -70,6 +86,20 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
     expected = {name: {"file": LOCK_FILE, "version": versions[name], "build": builds.get(name)} for name in versions}
     steps.add_script("confirm-pnpm", expected)
     return steps.build_move(edits)
+
+
+def _restore_old_pins(tried: str, old: str, targets: Targets) -> str:
+    """Return the ``tried`` lock file with the old pins in place of its builds and commits, which may be gone."""
+    old_packages = list_locked_packages(parse_yaml(old))
+    old_versions = {(package.name, package.version) for package in old_packages}
+    for package in list_locked_packages(parse_yaml(tried)) - old_packages:
+        is_scratch = is_commit_id(package.version) or package.version == format_build_specifier(package.name)
+        if is_scratch and (target := targets.get(package.name)):
+            if (package.name, target.pin.current) in old_versions:
+                tried = tried.replace(package.version, target.pin.current)
+            elif not is_commit_id(package.version):
+                return old
+    return restore_entries(tried, old)
 
 
 def _move_specifier(targets: Targets, name: str, specifier: str) -> str:
@@ -96,8 +126,9 @@ def _move_allowed_build(targets: Targets, key: str) -> str:
     return key
 
 
-def _override_with_builds(files: ProjectFiles, members: Iterable[str], versions: Mapping[str, str]) -> dict[str, str]:
+def _override_with_builds(files: ProjectFiles, members: Iterable[str], targets: Targets) -> dict[str, str]:
     """Return the texts with which pnpm takes a local build for each range that accepts its version."""
+    versions = {name: version for name, version in map_versions(targets).items() if not targets[name].target}
 
     def name_version(name: str, specifier: str) -> str:
         # An override for one version applies neither to a tag nor to a catalog.
@@ -112,12 +143,25 @@ def _override_with_builds(files: ProjectFiles, members: Iterable[str], versions:
     edits |= rewrite_allowed_builds(apply_edits(files, edits), allow_build)
     edited = apply_edits(files, edits)
     overrides = {f"{name}@{version}": format_build_specifier(name) for name, version in versions.items()}
-    manifest = read_manifest(edited)
-    # pnpm 9 reads only the manifest's overrides, and pnpm 11 only those of the settings. Neither may hide the other.
-    is_in_settings = bool(as_table(read_settings(files), "overrides"))
-    if is_in_settings or not (as_table(manifest, "pnpm", "overrides") or as_table(manifest, "resolutions")):
-        edits[SETTINGS_FILE] = add_overrides(edited.texts.get(SETTINGS_FILE, ""), overrides)
-    if not is_in_settings:
-        section = {**as_table(manifest, "pnpm"), "overrides": {**as_table(manifest, "pnpm", "overrides"), **overrides}}
-        edits[MANIFEST] = format_json({**manifest, "pnpm": section}, like=files.texts.get(MANIFEST, ""))
-    return edits
+    # pnpm 12 cannot look up the range of a package from git, so it wants an override that names this package.
+    for dependent, name in _list_git_dependents(files, targets, versions):
+        overrides[f"{dependent}>{name}"] = format_build_specifier(name)
+    return edits | add_overrides(edited, overrides)
+
+
+def _list_git_dependents(
+    files: ProjectFiles, targets: Targets, versions: Mapping[str, str]
+) -> Iterator[tuple[str, str]]:
+    """Yield the name of each package from git that is to get one of ``versions``, and the name of that."""
+    for row in list_locked_dependencies(parse_yaml(files.texts.get(LOCK_FILE, ""))):
+        dependent, address = split_key(row.dependent)
+        name = row.package.name
+        if name in versions and parse_git_specifier(convert_archive(address)):
+            locked = format_specifier(row.package)
+            if is_range(locked) and not is_other_series(locked, versions[name]):
+                yield dependent, name
+    for target in targets.values():
+        manifest = read_own_manifest(target) if target.pin.kind is PinKind.COMMIT else {}
+        for name, specifier in list_dependencies(manifest):
+            if name in versions and is_range(specifier):
+                yield get_text(manifest, "name") or target.pin.package, name

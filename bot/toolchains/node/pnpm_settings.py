@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 import yaml
 
 from bot.toolchains.node.allowed_builds import BUILD_SETTINGS, mask_allowed_versions
-from bot.toolchains.node.package_json import MANIFEST, list_spans, moves_only_in_groups
+from bot.toolchains.node.package_json import MANIFEST, format_json, list_spans, moves_only_in_groups, read_manifest
 from bot.toolchains.node.specifiers import VERSION_PATTERN
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
@@ -64,14 +64,27 @@ def rewrite_allowed_builds(files: ProjectFiles, rewrite: Callable[[str], str]) -
     return edits
 
 
-def add_overrides(text: str, overrides: Mapping[str, str]) -> str:
+def add_overrides(files: ProjectFiles, overrides: Mapping[str, str]) -> dict[str, str]:
+    """Return the texts with more overrides. pnpm 9 reads only the manifest's, and pnpm 11 only the settings'."""
+    settings = files.texts.get(SETTINGS_FILE, "")
+    if as_table(read_settings(files), "overrides"):
+        return {SETTINGS_FILE: _insert_overrides(settings, overrides)}
+    manifest = read_manifest(files)
+    resolutions = {**as_table(manifest, "resolutions"), **overrides}
+    return {
+        MANIFEST: format_json({**manifest, "resolutions": resolutions}, like=files.texts.get(MANIFEST, "")),
+        SETTINGS_FILE: _insert_overrides(settings, {**as_table(manifest, "pnpm", "overrides"), **resolutions}),
+    }
+
+
+def _insert_overrides(text: str, overrides: Table) -> str:
     """Return the text of the settings with more overrides. Its layout stays, since a check may look at that."""
     root = _compose(text)
     if not isinstance(root, yaml.MappingNode):
         # pnpm 9 refuses a file without this key.
-        return add_overrides("packages:\n  - .\n", overrides)
+        return _insert_overrides("packages:\n  - .\n", overrides)
     quote = "'" if text.count("'") > text.count('"') else '"'
-    lines = [f"{quote}{key}{quote}: {value}" for key, value in overrides.items()]
+    lines = [f"{quote}{key}{quote}: {quote}{value}{quote}" for key, value in overrides.items()]
     section = _read_nodes(root).get("overrides")
     if section is None and not root.flow_style:
         return "\n  ".join((f"{text.rstrip()}\noverrides:", *lines)) + "\n"

@@ -103,18 +103,17 @@ def is_moved_specifier(old: str, new: str) -> bool:
     """Return whether ``new`` is ``old``, or what a move makes of it."""
     commit = read_ref(new)
     targets = [commit] if is_commit_id(commit) else VERSION_PATTERN.findall(new)
-    moved = [old, *(move_specifier(old, target) for target in targets)]
-    return new in moved or new in map(force_git, moved)
+    return old == new or any(move_specifier(old, target) == new for target in targets)
 
 
-def is_empty_range(specifier: str) -> bool:
-    """Return whether the upper bound of a range without alternatives is below its lower bound."""
+def is_above_range(version: str, specifier: str) -> bool:
+    """Return whether the upper bound of a range without alternatives excludes ``version``."""
     match = _UPPER_BOUND_PATTERN.search(specifier)
     if match is None or "||" in specifier:
         return False
     upper = tuple(map(int, match["numbers"].split(".")))
-    lower = read_lower_bound(specifier)
-    return lower >= upper if match["operator"] == "<" else lower[: len(upper)] > upper
+    numbers = read_lower_bound(version)
+    return numbers >= upper if match["operator"] == "<" else numbers[: len(upper)] > upper
 
 
 def read_lower_bound(alternative: str) -> tuple[int, ...]:
