@@ -52,6 +52,7 @@ def list_unshown_changes(changes: Iterable[PackageChange], pinned: PinnedPull) -
 
 async def are_changes_covered(changes: Collection[PackageChange], pinned: PinnedPull, state: State, send: Send) -> bool:
     """Return whether the request for ``pinned`` covers a move of its pins with these ``changes``. Raises Outage."""
+    changes = [await _resolve_go_tag(change, pinned, state, send) for change in changes]
     if list_unshown_changes(changes, pinned):
         return False
     for pin in pinned.pins:
@@ -60,6 +61,18 @@ async def are_changes_covered(changes: Collection[PackageChange], pinned: Pinned
             if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
                 return False
     return True
+
+
+async def _resolve_go_tag(change: PackageChange, pinned: PinnedPull, state: State, send: Send) -> PackageChange:
+    """Return ``change`` with its commit. Go names a commit by its tag if it has one, and ``go.sum`` keeps that fixed."""
+    pins = (
+        pin for pin in pinned.pins if (pin.toolchain, pin.package, pin.kind) == ("go", change.package, PinKind.COMMIT)
+    )
+    remote = next((find_remote_repository(pin.repo, state, send) for pin in pins), None)
+    if remote is None or change.is_removed or not re.fullmatch(r"\d+\.\d+\.\d+", change.version):
+        return change
+    tag = f"v{change.version}"
+    return replace(change, version=await remote.fetch_merge_base(tag, tag) or change.version)
 
 
 def _adds_commit(change: PackageChange) -> bool:

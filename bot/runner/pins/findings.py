@@ -16,6 +16,7 @@ from bot.runner.pins.combination import Combination
 from bot.runner.pins.goals import PinGoal
 from bot.runner.pins.stale_files import find_stale_files
 from bot.toolchains.package_changes import changes_only_packages, list_package_changes
+from bot.toolchains.table import is_manifest
 from bot.vocabulary import PinKind, RepoId
 
 
@@ -41,6 +42,8 @@ async def describe_trial(
         packages = [(goal.pin.toolchain, goal.pin.package) for goal in moved.goals]
         after = move.surroundings.files
         is_covered &= await asyncio.to_thread(changes_only_packages, before, after, changed_paths, packages)
+    elif not move.surroundings.local_builds:
+        is_covered &= all(is_manifest(path) or path in before.submodules for path in changed_paths)
     if move.surroundings.local_builds:  # The real move gives these files other texts.
         stale_files = tuple(path for path in stale_files if path not in changed_paths)
     return PinTrial(

@@ -20,7 +20,7 @@ from bot.vocabulary import PinKind, RepoId, RepoName
 
 @dataclass(frozen=True, slots=True, eq=False)
 class OutdatedPin:
-    """A pin that had a stand-in, and lacks its library's merged work."""
+    """A pin that had a stand-in, and whose library's merged work the project's own files do not name."""
 
     pinned: PinnedSibling
     history: LibraryHistory
@@ -74,6 +74,8 @@ async def fetch_outdated_pins(
             outdated.append(OutdatedPin(pinned, history, [named]))
         elif not named and await _is_outdated(pinned, history, base_files):
             outdated.append(OutdatedPin(pinned, history, await _list_targets(pinned, history, all_pinned)))
+        elif pinned.pin.is_indirect and pinned.pin.ref in ("HEAD", pinned.sibling.remote.default_branch):
+            outdated.append(OutdatedPin(pinned, history, [pinned.sibling.commit]))
     return outdated
 
 

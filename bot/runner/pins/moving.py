@@ -21,6 +21,7 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pins, list_install_variables, names_new_registry
 from bot.toolchains.toolchain import MoveRequest, PinMove, ProjectFiles
+from bot.vocabulary import PinKind
 
 
 class PinCommandFailed(Exception):
@@ -63,11 +64,18 @@ class PinMover:
         unchanged = MovedPins(self.head.commit, self.surroundings, unmovable=due)
         if not movable:
             return unchanged
-        result = await self._run_moves(movable)
+        # A library that another one brings along may enter the lock file, or be in the tried one with another commit.
+        brought_along = [goal for goal in goals if goal.pin.is_indirect and goal.needs_no_change]
+        result = await self._run_moves([*movable, *brought_along])
         if self._log_refusal(await self._check_commit(result)):
             return unchanged
         files = result.surroundings.files
-        moved = [goal for goal in result.moved if self.only_edits or not self._log_refusal(_check_arrival(goal, files))]
+        moved = [
+            goal
+            for goal in result.moved
+            if goal in due
+            if self.only_edits or not self._log_refusal(_check_arrival(goal, files))
+        ]
         return replace(result, moved=moved, unmovable=[goal for goal in due if goal not in moved])
 
     @property
@@ -125,7 +133,8 @@ class PinMover:
         profile = self.tester.parts.profile
         repository = self.head.base.repository
         if own_commands := profile.pin_commands_for(repository):
-            for goal in goals:
+            own_pins = [goal for goal in goals if not goal.pin.is_indirect]
+            for goal in own_pins:
                 values = {"package": goal.pin.package, "version": goal.target, "commit": goal.pinned.sibling.commit}
                 yield PinMove(commands=fill_placeholders(own_commands, values))
             return
@@ -166,6 +175,8 @@ def _check_arrival(goal: PinGoal, files: ProjectFiles) -> str:
     """Return why ``files`` lack the target of ``goal`` after its move, if they are known to."""
     pins = find_pins(files, goal.pinned.library) if goal.target else []
     versions = (pin.current for pin in pins if (pin.package, pin.kind) == (goal.pin.package, goal.pin.kind))
+    if goal.pin.kind is PinKind.RELEASE:  # One of several packages may have another version than their tag.
+        versions = (version for version in versions if version == goal.pin.current)
     return _explain_foreign_pin(goal) if any(version and not goal.is_target(version) for version in versions) else ""
 
 

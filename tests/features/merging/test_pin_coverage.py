@@ -78,6 +78,17 @@ def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, l
     assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
 
 
+@pytest.mark.parametrize(
+    ("toolchain", "tagged", "is_covered"), [("go", MERGE, True), ("go", OLD, False), ("uv", MERGE, False)]
+)
+def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
+    pinned = replace(PINNED, pins=(replace(PINS[0], toolchain=toolchain),))
+    desk = make_desk(pinned)
+    desk.answers["lib/compare/v1.1.0...v1.1.0"] = {"merge_base_commit": {"sha": tagged}}
+    changes = [replace(LIBRARY, version="1.1.0")]
+    assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+
+
 @pytest.mark.parametrize(("trial", "verdict"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
 def test_commit_with_a_package_that_nobody_saw_stops_the_merge(trial, verdict, monkeypatch):
     async def read_diff(*_):
