@@ -65,6 +65,13 @@ MOVES = [
     ("pyproject.toml", f"\ufeff{SOURCES}.my-lib]\n  «tag  = 'v1|rev  = '{NEW}»'  # ours\ngit = '{ADDRESS}'"),
     ("pyproject.toml", '[project]\ndependencies = [ # a\n\t"my-lib>=«1|1.2»" , # b\n  # c\n "x"]\n'),
     ("requirements.txt", "# why \\\nmy-lib \\\r\n  >=«1|1.2»\n"),
+    (
+        "pyproject.toml",
+        (
+            f'[[tool.uv.index]]\nurl = "a"\n\n[tool.uv.sources]\nmy-lib = {{ git = "{ADDRESS}", rev = "«v1|{NEW}»" }}\n\n'
+            '[[tool.uv.index]]\nurl = "b"\n'
+        ),
+    ),
     ("setup.py", 'NEEDS = ["é", "my-lib>=«1|1.2»"]\nsetup(keywords=["my-lib"], install_requires=NEEDS)'),
     ("setup.cfg", "[metadata]\nkeywords =\n my-lib\n[options]\ninstall_requires =\n my-lib>=«1|1.2»\n"),
 ]

@@ -1,6 +1,7 @@
 """Rewrites the requirements of a Python manifest, and checks such an edit. All other text stays as it is."""
 
 import re
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from itertools import permutations
 from pathlib import PurePosixPath
@@ -17,6 +18,7 @@ from bot.toolchains.python.requirements import (
     locate_toml_requirements,
 )
 from bot.toolchains.python.version_ranges import replace_span
+from bot.toolchains.unchecked import parse_toml
 
 
 def rewrite_requirements(path: str, text: str, wanted: Sequence[str]) -> str:
@@ -45,6 +47,7 @@ def _rewrite_line(line: str, requirement: Requirement, wanted: str) -> str:
 def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
     mark = "\ufeff" if text.startswith("\ufeff") else ""
     document = tomlkit.parse(text.removeprefix(mark))
+    unedited = mark + tomlkit.dumps(document)
     for (requirement, parent, key), new in zip([*locate_toml_requirements(document)], wanted, strict=True):
         if new == requirement.wanted:
             continue
@@ -53,12 +56,22 @@ def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
         else:
             model, value = parent.get(key, parent["git"]), new
         parent[key] = tomlkit.string(value, literal=model.as_string().startswith("'"))
-    edited = mark + tomlkit.dumps(document)
+    edited = _restore_order(text, unedited, mark + tomlkit.dumps(document))
     for commit in filter(is_commit_id, wanted):
         # tomlkit cannot rename a key in its place.
         edited = re.sub(rf"""\b(?:tag|branch)(?=["']?[ \t]*=[ \t]*["']{commit})""", "rev", edited)
     has_only_crlf = 0 < text.count("\r\n") == text.count("\n")
     return re.sub(r"\r?\n", "\r\n", edited) if has_only_crlf else edited
+
+
+def _restore_order(original: str, unedited: str, edited: str) -> str:
+    """Return ``edited`` with its lines in their ``original`` order. tomlkit gathers the tables of one array."""
+    new_lines = defaultdict(list)
+    for old, new in zip(unedited.split("\n"), edited.split("\n"), strict=False):
+        new_lines[old].append(new)
+    restored = "\n".join((new_lines[line] or [line]).pop(0) for line in original.split("\n"))
+    is_complete = len(restored) == len(edited) and parse_toml(restored) == parse_toml(edited)
+    return restored if is_complete else edited
 
 
 def differs_by_environment(requirements: Iterable[Requirement], package: str) -> bool:
