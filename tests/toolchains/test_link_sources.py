@@ -6,7 +6,7 @@ import pytest
 
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
-from bot.toolchains.table import add_link_to_setup, find_pin, get_toolchain
+from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain
 from bot.toolchains.toolchain import Library, Link, LinkRequest, StandIn
 from tests.toolchains.kits import cargo
 from tests.toolchains.kits.npm import format_manifest
@@ -19,7 +19,7 @@ BY_RANGE = {"dependencies": {"base": "^1.0.0"}}
 def is_refused(app, library):
     files = build_files(app)
     library = Library("acme/lib", build_files(library))
-    pin = find_pin(files, library)
+    pin = find_pins(files, library)[0]
     request = LinkRequest(PurePath("app"), files, (), [StandIn(pin, library, PurePath("lib"), COMMIT)])
     commands = get_toolchain(pin.toolchain).plan_link(request).commands
     return any("it would get base from the registry" in command[-1] for command in commands)
@@ -81,7 +81,7 @@ def test_uv_searches_the_indexes_in_the_uv_toml_of_a_library():
     settings = 'index-url = "https://b.example.test"\n[[index]]\nname = "a"\nurl = "https://a.example.test"'
     library = Library("acme/lib", build_files({"pyproject.toml": '[project]\nname = "lib"', "uv.toml": settings}))
     request = LinkRequest(
-        PurePath("app"), files, (), [StandIn(find_pin(files, library), library, PurePath("lib"), COMMIT)]
+        PurePath("app"), files, (), [StandIn(find_pins(files, library)[0], library, PurePath("lib"), COMMIT)]
     )
 
     options = plan_sources(request, (), uses_uv=True).options

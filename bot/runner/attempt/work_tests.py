@@ -8,6 +8,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, EarlierTestsCheck
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -24,7 +25,7 @@ from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner.testing.judging import CommitJudge, Judgement
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
 from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures, list_names
 from bot.toolchains.suites.conventions import RunReport

@@ -14,6 +14,7 @@ from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
 from bot.runner.blame.trial import prepare_trial, run_trial
@@ -22,7 +23,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import prepare_base
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import explain_failed_run, explain_set_up_failure
 from bot.toolchains.toolchain import ProjectFiles
 

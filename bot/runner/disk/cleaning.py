@@ -6,8 +6,8 @@ from contextlib import closing
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST
-from bot.runner.disk.builds import remove_unused_builds
 from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.kept_builds import remove_unused_builds
 from bot.runner.parts import RunnerEvent, RunnerParts
 
 _MAX_WORKSPACES_PER_CLEANUP = 2_000

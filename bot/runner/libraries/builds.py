@@ -11,14 +11,14 @@ from pathlib import Path
 
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.disk.builds import Archive, KeptBuild
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_fresh
+from bot.runner.libraries.kept_builds import Archive, KeptBuild
+from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.testing.results import SetUpFailure
-from bot.runner.testing.set_up import run_set_up_command
 from bot.toolchains.project_command import ProjectCommand, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, add_link_to_setup
 from bot.toolchains.toolchain import Build, Link, LinkRequest, StandIn, Toolchain, locate_build

@@ -5,6 +5,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 
 from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.check import PublishRules
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.siblings import Sibling
@@ -15,7 +16,6 @@ from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
 from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.runner.testing.commit_tests import run_set_up
-from bot.runner.testing.results import SetUpFailure
 from bot.system.files import remove_tree
 from bot.toolchains.toolchain import LINKS_FOLDER
 

@@ -10,19 +10,20 @@ from pathlib import Path
 
 from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
+from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.memory import RememberedRun, ResultFile
-from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries
-from bot.runner.testing.set_up import run_set_up_command
 from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.project_command import ProjectCommand
 

@@ -3,33 +3,10 @@
 from dataclasses import dataclass, field, replace
 
 from bot.runner.agents.log import TAIL_CHARACTERS
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.run_reports import add_reports
 from bot.toolchains.suites.conventions import RunReport
-
-
-@dataclass(frozen=True, slots=True)
-class SetUpFailure:
-    """A set-up command that has failed."""
-
-    command: ProjectCommand
-    label: str
-    """The command as people see it, without secrets."""
-    detail: str
-    """A sentence that says how it ended. It may be shown on GitHub."""
-    output: str = ""
-    """The end of the log. It must not be shown on GitHub."""
-    is_link: bool = False
-    """Whether the command was to link a stand-in."""
-    has_stand_ins: bool = False
-    """Whether the set-up had commands that link stand-ins."""
-    unreadable: str = ""
-    """The git dependency that the set-up had no access to, if that is the cause."""
-
-    @property
-    def cause(self) -> str:
-        """The clause that follows ``detail`` to say why the command has failed. It is empty if that is unknown."""
-        return f", since it has no access to {self.unreadable}" if self.unreadable else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,8 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from bot.runner.agents.log import TAIL_CHARACTERS
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.comparison import Comparison, NewFailure
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 
 MAX_LISTED_NAMES = 50
 _MAX_NAME_CHARACTERS = 300

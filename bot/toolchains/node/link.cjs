@@ -205,6 +205,7 @@ function runPostponedNpmScripts(folder, options) {
 
 // Write the hook that replaces specifiers, and return the option that makes pnpm use it.
 function writePnpmHook(folder, linksFolder, links) {
+  if (links.length === 0) return "";
   const replacements = links.map((link) => ({ ...link, specifier: `file:${path.resolve(folder, link.file)}` }));
   const hook = `${isOtherPackage}
     module.exports = { hooks: { readPackage: (manifest) =>

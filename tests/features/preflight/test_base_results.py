@@ -11,10 +11,11 @@ from bot.features.preflight.texts import (
     describe_settings,
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.folder import Folder
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import describe_suite_run
-from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport

@@ -8,10 +8,10 @@ from dataclasses import replace
 
 import pytest
 
-from bot.runner.disk import builds as kept_builds
-from bot.runner.disk.builds import Archive, KeptBuild, remove_unused_builds
 from bot.runner.git.served import ServedCopy
+from bot.runner.libraries import kept_builds
 from bot.runner.libraries.builds import BuildFailed, _read_archive
+from bot.runner.libraries.kept_builds import Archive, KeptBuild, remove_unused_builds
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.toolchain import locate_build
@@ -254,7 +254,7 @@ def test_build_that_was_unused_for_longest_is_removed(tmp_path, monkeypatch, lim
     used.write(archive)
     unused.write(archive)
     for file in used.folder.iterdir():
-        os.utime(file, (1, 1))
+        os.utime(file, (1, 1 if file.name.startswith(used.key) else 2))
     used.read()
 
     if limit == "age":

@@ -19,6 +19,7 @@ from tests.runner.pins.harness import (
     VersionFileKit,
     open_pinned_plan,
 )
+from tests.toolchains.kits.npm import NpmKit, format_manifest
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvKit
 
@@ -141,3 +142,21 @@ async def test_agent_keeps_its_stand_in_after_its_path_to_the_sibling_was_refuse
         assert await plan.run_once() == ["pull-request", "refused", "pull-request"]
 
         assert "ecos has linked it already" in plan.read_prompts()[1]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("exit_code", "ending"), [(0, "pull-request"), (1, "setup-failed")])
+async def test_workspace_and_tests_share_one_build_whose_failure_uses_no_attempt(tmp_path, exit_code, ending):
+    async with open_pinned_plan(tmp_path, NpmKit) as plan:
+        scripts = {"test": "node test.js", "build": f"echo built >> '{tmp_path}/builds'; exit {exit_code}"}
+        files = plan.kit.library_change | {"package.json": format_manifest("lib", "1.1.0", scripts=scripts)}
+        plan.lab.scripts.set(LIBRARY_ISSUE, Step(write=files))
+        plan.run_after_agent("npm test")
+
+        assert await plan.run_once() == ["pull-request", ending]
+
+        if exit_code:
+            assert plan.read_prompts() == []
+            assert "link.cjs build lib" in await plan.run_command("brief")
+        else:
+            assert (tmp_path / "builds").read_text() == "built\n"

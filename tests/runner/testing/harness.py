@@ -1,6 +1,7 @@
 """Builds results of test commands from a few words."""
 
-from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.toolchains.earlier_suite.plan import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunCounts, RunReport

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.comparison import compare_runs
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.new_projects import is_for_new_project
 from bot.toolchains.project_command import ProjectCommand

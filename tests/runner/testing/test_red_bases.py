@@ -5,8 +5,9 @@ import shlex
 import pytest
 
 from bot.record.proof import BaseComparison
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.memory import ResultFile
-from bot.runner.testing.results import CommandRun, SetUpFailure, SuiteRun
+from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.earlier_tests.harness import (
     UNITTEST,

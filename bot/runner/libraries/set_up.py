@@ -1,8 +1,8 @@
 """Runs one command of a set-up, and describes its failure."""
 
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.testing.results import SetUpFailure
 from bot.toolchains.project_command import ProjectCommand
 
 

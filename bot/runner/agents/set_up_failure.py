@@ -1,0 +1,29 @@
+"""Defines the failure of a set-up, of a link, or of a sibling's build."""
+
+from dataclasses import dataclass
+
+from bot.toolchains.project_command import ProjectCommand
+
+
+@dataclass(frozen=True, slots=True)
+class SetUpFailure:
+    """A set-up command that has failed."""
+
+    command: ProjectCommand
+    label: str
+    """The command as people see it, without secrets."""
+    detail: str
+    """A sentence that says how it ended. It may be shown on GitHub."""
+    output: str = ""
+    """The end of the log. It must not be shown on GitHub."""
+    is_link: bool = False
+    """Whether the command was to link a stand-in."""
+    has_stand_ins: bool = False
+    """Whether the set-up had commands that link stand-ins."""
+    unreadable: str = ""
+    """The git dependency that the set-up had no access to, if that is the cause."""
+
+    @property
+    def cause(self) -> str:
+        """The clause that follows ``detail`` to say why the command has failed. It is empty if that is unknown."""
+        return f", since it has no access to {self.unreadable}" if self.unreadable else ""
