@@ -138,6 +138,22 @@ def test_permission_to_build_moves_with_its_commit_but_to_no_other_repository():
         assert not accepts(write(NEW) | {path: text})
 
 
+def test_grouped_catalog_and_permissions_move_but_keep_their_options():
+    old = "catalog:\n  mode: strict\n  entries: {lib: ^1.0.0}\npermissions:\n  rules:\n    lib@1.0.0: {build: true}\n"
+    new = old.replace("1.0.0", "1.1.0")
+
+    def accepts(text):
+        before, after = (build_files({"pnpm-workspace.yaml": each}) for each in (old, text))
+        return get_toolchain("pnpm").moves_only_pins(before, after, ["lib"])
+
+    assert plan_moves(depend_on("catalog:") | {"pnpm-workspace.yaml": old}, "1.1.0").edits == {
+        "pnpm-workspace.yaml": new
+    }
+    assert accepts(new)
+    assert not accepts(new.replace("strict", "manual"))
+    assert not accepts(new.replace("lib@1.1.0", "lib"))
+
+
 def test_source_has_no_credentials():
     lock = write_npm("1.0.0")["package-lock.json"].replace("https://", "https://ada:word@")
     packages = get_toolchain("npm").list_packages("package-lock.json", lock)

@@ -232,7 +232,7 @@ def test_local_build_of_a_member_reaches_a_member_and_runs_its_install_script(be
     publish(bench, "@acme/core", "1.0.0")
     settings = "packages: [ui]\ncatalog:\n  '@acme/core': ^1.0.0\noverrides:\n  added: 1.0.0\n"
     files = {
-        "pnpm-workspace.yaml": f"{settings}allowBuilds:\n  '@acme/core': true\n",
+        "pnpm-workspace.yaml": f"{settings}cleanupUnusedCatalogs: true\nallowBuilds:\n  '@acme/core': true\n",
         "ui/package.json": format_manifest("ui", dependencies={"@acme/core": "catalog:" if is_pnpm else "^1.0.0"}),
         "ui/index.js": USES_HALF.format("@acme/core/built.js"),
     }

@@ -6,7 +6,7 @@ from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.specifiers import VERSION_PATTERN, convert_archive, parse_git_specifier, read_folder, read_ref
 from bot.toolchains.unchecked import Table
 
-BUILD_SETTINGS = ("allowBuilds", "onlyBuiltDependencies")
+BUILD_SETTINGS = ("allowBuilds", "onlyBuiltDependencies", "permissions")
 
 
 def split_key(key: str) -> tuple[str, str]:
@@ -25,11 +25,9 @@ def mask_allowed_versions(settings: Table, packages: Collection[str]) -> Table:
             return name, address, read_folder(specifier)
         return (name,) if name in packages and VERSION_PATTERN.fullmatch(version) else key
 
-    masked = dict(settings)
-    for setting in BUILD_SETTINGS:
-        value = settings.get(setting)
+    def mask_entries(value: object) -> object:
         if isinstance(value, dict):
-            masked[setting] = [(mask(key), is_allowed) for key, is_allowed in value.items()]
-        elif isinstance(value, list):
-            masked[setting] = list(map(mask, value))
-    return masked
+            return [(mask(key), mask_entries(entry) if key == "rules" else entry) for key, entry in value.items()]
+        return tuple(map(mask, value)) if isinstance(value, list) else value
+
+    return {key: mask_entries(value) if key in BUILD_SETTINGS else value for key, value in settings.items()}

@@ -72,7 +72,13 @@ function confirmInPnpmLock(name, { file, version, build }) {
   requireVersion(name, version, versions.map((locked) => (locked === build ? version : locked)));
 }
 
+function replaceInSettings(oldText, newText) {
+  const file = "pnpm-workspace.yaml";
+  fs.writeFileSync(file, fs.readFileSync(file, "utf8").replaceAll(oldText, newText));
+}
+
 const actions = {
+  "replace-in-settings": replaceInSettings,
   write: fs.writeFileSync,
   "copy-build": copyBuild,
   "confirm-npm": confirmInNpmLock,

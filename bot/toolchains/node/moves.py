@@ -6,6 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from importlib import resources
 
+from bot.toolchains.node.downloads import format_specifier
+from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.package_json import MANIFEST, SECTIONS, format_json, parse_json, read_manifest
 from bot.toolchains.node.pins import is_address_of
 from bot.toolchains.node.specifiers import (
@@ -16,7 +18,15 @@ from bot.toolchains.node.specifiers import (
     read_lower_bound,
 )
 from bot.toolchains.project_command import Command
-from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, MoveTarget, PinMove, ProjectFiles, locate_build
+from bot.toolchains.toolchain import (
+    MOVE_FOLDER,
+    MoveRequest,
+    MoveTarget,
+    PinMove,
+    ProjectFiles,
+    ResolvedPackage,
+    locate_build,
+)
 from bot.toolchains.unchecked import Table, as_table, get_text
 from bot.vocabulary import PinKind
 
@@ -129,6 +139,18 @@ def require_exactly(text: str, specifiers: Mapping[str, str]) -> str:
         for section in sections or ["dependencies"]:
             manifest[section] = {**as_table(manifest, section), name: specifier}
     return format_json(manifest, like=text)
+
+
+def is_replaced(targets: Targets, package: ResolvedPackage) -> bool:
+    """Return whether the locked ``package`` is an earlier version, commit or build of one of ``targets``."""
+    target = targets.get(package.name)
+    if target is None:
+        return False
+    specifier = format_specifier(package)
+    if target.pin.kind is PinKind.COMMIT:
+        return is_address_of(specifier, target.library)
+    is_in_series = is_range(specifier) and not is_other_series(specifier, choose_version(target))
+    return is_in_series or package.source.endswith(format_build_specifier(package.name))
 
 
 def choose_lock(request: MoveRequest, path: str, targets: Targets) -> str:

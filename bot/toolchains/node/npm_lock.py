@@ -69,7 +69,7 @@ def get_installed_name(location: str) -> str:
 
 
 def get_specifier(location: str, entry: Table) -> str:
-    return format_specifier(_identify(location, entry))
+    return format_specifier(identify_entry(location, entry))
 
 
 def is_lock_complete(lock: Table, manifests: Mapping[str, Table]) -> bool:
@@ -139,7 +139,7 @@ def _is_beside_entries(location: str, locations: Collection[str]) -> bool:
 
 def _list_downloads(entries: Mapping[str, Table]) -> set[tuple[ResolvedPackage, str]]:
     """Return each package with its hash."""
-    return {(_identify(location, entry), get_text(entry, "integrity")) for location, entry in entries.items()}
+    return {(identify_entry(location, entry), get_text(entry, "integrity")) for location, entry in entries.items()}
 
 
 def _select_links(entries: Mapping[str, Table]) -> dict[str, object]:
@@ -150,14 +150,14 @@ def list_locked_packages(lock: Table) -> set[ResolvedPackage]:
     packages = set()
     for location, entry in read_entries(lock).items():
         if get_installed_name(location) and not entry.get("link"):
-            package = _identify(location, entry)
+            package = identify_entry(location, entry)
             # npm checks no hash of a commit, and only some of its versions write one.
             unchecked = ("integrity",) if is_from_git(package) else ()
             packages.add(add_digest(package, omit_keys(entry, (*_DESCRIPTIVE_KEYS, "resolved", *unchecked))))
     return packages
 
 
-def _identify(location: str, entry: Table) -> ResolvedPackage:
+def identify_entry(location: str, entry: Table) -> ResolvedPackage:
     name = get_installed_name(location)
     if not name or entry.get("link"):
         return ResolvedPackage(name, "", "folder")

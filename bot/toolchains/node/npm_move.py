@@ -2,19 +2,18 @@
 
 from functools import partial
 
-from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.moves import (
     MoveSteps,
     Targets,
     apply_edits,
     choose_lock,
-    choose_version,
     format_build_specifier,
+    is_replaced,
     map_versions,
     move_to_target,
     require_exactly,
 )
-from bot.toolchains.node.npm_lock import find_lock_file, get_installed_name, get_specifier, omit_entries, read_entries
+from bot.toolchains.node.npm_lock import find_lock_file, get_specifier, identify_entry, omit_entries, read_entries
 from bot.toolchains.node.package_json import (
     MANIFEST,
     format_json,
@@ -22,12 +21,10 @@ from bot.toolchains.node.package_json import (
     read_workspace_members,
     rewrite_manifests,
 )
-from bot.toolchains.node.pins import is_address_of
 from bot.toolchains.node.specifiers import is_range, is_tag
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import MoveRequest, PinMove
 from bot.toolchains.unchecked import Table
-from bot.vocabulary import PinKind
 
 _OPTIONS = ("--ignore-scripts", "--prefer-online", "--no-audit", "--no-fund")
 
@@ -79,21 +76,9 @@ def _unlock_targets(text: str, targets: Targets) -> str:
     locations = {
         location
         for location, entry in read_entries(lock).items()
-        if not entry.get("inBundle") and _is_replaced(location, entry, targets)
+        if not entry.get("inBundle") and is_replaced(targets, identify_entry(location, entry))
     }
     return format_json(omit_entries(lock, locations), like=text) if locations else text
-
-
-def _is_replaced(location: str, entry: Table, targets: Targets) -> bool:
-    name = get_installed_name(location)
-    target = targets.get(name)
-    if target is None:
-        return False
-    specifier = get_specifier(location, entry)
-    if target.pin.kind is PinKind.COMMIT:
-        return is_address_of(specifier, target.library)
-    is_in_series = is_range(specifier) and not is_other_series(specifier, choose_version(target))
-    return is_in_series or entry.get("resolved") == format_build_specifier(name)
 
 
 def _list_format_options(lock: Table) -> list[str]:

@@ -33,6 +33,7 @@ from bot.toolchains.node.pnpm_settings import (
     SETTINGS_FILE,
     moves_only_in_settings,
     read_catalogs,
+    read_overrides,
     read_settings,
     resolve_catalogs,
 )
@@ -152,7 +153,7 @@ def _refuse_override(files: ProjectFiles, package: str) -> str:
     """Return a refusal if ``package`` has an override, which pnpm would install instead of any other version."""
     manifest = read_manifest(files)
     tables = (
-        read_settings(files).get("overrides"),
+        read_overrides(read_settings(files)),
         as_table(manifest.get("pnpm")).get("overrides"),
         manifest.get("resolutions"),
     )

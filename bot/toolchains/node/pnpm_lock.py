@@ -1,7 +1,7 @@
 """Reads ``pnpm-lock.yaml`` in the format 9, and compares two versions of it."""
 
 import json
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 
 import yaml
@@ -11,7 +11,7 @@ from bot.toolchains.node.downloads import add_digest, identify_download, is_from
 from bot.toolchains.node.package_json import SECTIONS, moves_only_in_groups
 from bot.toolchains.node.specifiers import convert_archive
 from bot.toolchains.toolchain import ResolvedPackage
-from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents
+from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
 
 LOCK_FILE = "pnpm-lock.yaml"
 _FOLDER_SOURCE = "folder"
@@ -73,18 +73,47 @@ def _identify(key: str, resolution: Table) -> ResolvedPackage:
     return package if is_from_git(package) else add_digest(package, resolution.get("integrity"))
 
 
-def restore_entries(text: str, old_text: str) -> str:
-    """Return the lock file ``text``, in which each package that ``old_text`` has too is described as it is there."""
+def unlock_packages(text: str, old_text: str, is_unlocked: Callable[[ResolvedPackage], bool]) -> str:
+    """Return the lock file ``text`` without some packages, so that pnpm resolves these again, and keeps the others.
+
+    ``pnpm update`` would not do, since in pnpm 10 it forgets the locked versions of their dependencies.
+    """
     if not (parse_documents(text) and parse_documents(old_text)):
         return old_text
     try:
         lock, old = (as_table([*yaml.safe_load_all(each)][-1]) for each in (text, old_text))
     except (yaml.YAMLError, ValueError):
         return old_text
-    entries = {key: as_table(old, "packages").get(key, entry) for key, entry in as_table(lock, "packages").items()}
+    unlocked = [row for row in list_locked_dependencies(parse_yaml(text)) if is_unlocked(row.package)]
+    if not unlocked:
+        return text
+    keys = {row.key for row in unlocked}
+
+    def omit_unlocked(dependent: str, sections: object) -> Table:
+        names = {row.package.name for row in unlocked if row.dependent == dependent}
+        return {
+            key: omit_keys(as_table(value), names) if key in SECTIONS else value
+            for key, value in as_table(sections).items()
+        }
+
+    changed = {
+        # With other overrides than the project's, pnpm reads the manifests of the dependents again.
+        "overrides": {**as_table(old, "overrides"), **{row.package.name: "file:unlocked" for row in unlocked}},
+        "importers": {key: omit_unlocked(f"./{key}", entry) for key, entry in as_table(lock, "importers").items()},
+        # The overrides of a trial have changed the peers in these entries.
+        "packages": {
+            key: as_table(old, "packages").get(key, entry)
+            for key, entry in omit_keys(as_table(lock, "packages"), keys).items()
+        },
+        "snapshots": {
+            key: omit_unlocked(dependent, entry)
+            for key, entry in as_table(lock, "snapshots").items()
+            if (dependent := str(key).partition("(")[0]) not in keys
+        },
+    }
     # An earlier document locks pnpm itself.
     earlier, separator, _ = old_text.replace("\r\n", "\n").rpartition("\n---\n")
-    return earlier + separator + yaml.safe_dump({**lock, "packages": entries}, sort_keys=False)
+    return earlier + separator + yaml.safe_dump({**lock, **changed}, sort_keys=False)
 
 
 def moves_only_in_lock(before: str, after: str, packages: Collection[str]) -> bool:

@@ -1,9 +1,9 @@
 """Plans how pnpm moves pins."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 
-from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.allowed_builds import split_key
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
@@ -13,6 +13,7 @@ from bot.toolchains.node.moves import (
     apply_edits,
     choose_lock,
     format_build_specifier,
+    is_replaced,
     map_versions,
     move_to_target,
     read_own_manifest,
@@ -25,8 +26,9 @@ from bot.toolchains.node.package_json import (
     rewrite_manifests,
 )
 from bot.toolchains.node.pins import is_address_of
-from bot.toolchains.node.pnpm_lock import LOCK_FILE, list_locked_dependencies, list_locked_packages, restore_entries
+from bot.toolchains.node.pnpm_lock import LOCK_FILE, list_locked_dependencies, unlock_packages
 from bot.toolchains.node.pnpm_settings import (
+    SETTINGS_FILE,
     add_overrides,
     read_settings,
     resolve_catalogs,
@@ -47,6 +49,8 @@ from bot.toolchains.unchecked import get_text, parse_yaml
 from bot.vocabulary import PinKind
 
 _OPTIONS = ("--lockfile-only", "--ignore-scripts")
+_PRUNING_PATTERN = re.compile(r"^ *(?:(?:cleanupUnusedCatalogs|catalogPrune): true|unused: prune)\b", re.MULTILINE)
+"""Matches the settings with which pnpm would drop a catalog's entry, while the manifests name a version instead."""
 
 
 def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Command) -> PinMove:
@@ -67,39 +71,29 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
     if LOCK_FILE not in files.texts:
         return steps.build_move(edits)
 
-    if (lock := choose_lock(request, LOCK_FILE, targets)) != files.texts[LOCK_FILE]:
-        steps.add_script("write", {LOCK_FILE: _restore_old_pins(lock, files.texts[LOCK_FILE], targets)})
-    options = (*_OPTIONS, *setup_options)
-    update_lock = ("pnpm", "install", "--no-frozen-lockfile", *options)
-    update = ("pnpm", "update", "--recursive", "--no-save", *options)
-    # pnpm takes an exact version only from the manifest. The update lets all other dependents share this version,
-    # and moves what follows a branch. The last run gives the lock file the manifest's own ranges.
-    manifest = files.texts.get(MANIFEST, "{}")
+    lock = unlock_packages(
+        choose_lock(request, LOCK_FILE, targets), files.texts[LOCK_FILE], partial(is_replaced, targets)
+    )
+    steps.add_script("write", {LOCK_FILE: lock})
+    update_lock = ("pnpm", "install", "--no-frozen-lockfile", *_OPTIONS, *setup_options)
     if releases:
-        steps.add_script("write", {MANIFEST: require_exactly(manifest, releases)})
+        # pnpm takes an exact version only from a manifest. The last run gives the lock file the manifests' ranges.
+        exact = _name_versions(files, members, releases)
+        exact[MANIFEST] = require_exactly(files.texts.get(MANIFEST, ""), releases)
+        steps.add_script("write", exact)
+        pruning = _PRUNING_PATTERN.findall(files.texts.get(SETTINGS_FILE, ""))
+        # This file cannot be restored as a whole, since pnpm notes a release of the last day there.
+        steps.add_script("replace-in-settings", {line: f"#-{line}" for line in pruning})
         steps.add_command(*update_lock)
-    if names := [name for name in targets if name not in builds]:
-        steps.add_command(*update, *names)
-    if releases:
-        steps.add_script("write", {MANIFEST: manifest})
+        # That run has renewed the cached list of versions, but may have used the old list for a dependent's range.
+        steps.add_script("write", {LOCK_FILE: lock})
+        steps.add_command(*update_lock)
+        steps.add_script("replace-in-settings", {f"#-{line}": line for line in pruning})
+        steps.add_script("write", {path: files.texts.get(path, "{}") for path in exact})
     steps.add_command(*update_lock)
     expected = {name: {"file": LOCK_FILE, "version": versions[name], "build": builds.get(name)} for name in versions}
     steps.add_script("confirm-pnpm", expected)
     return steps.build_move(edits)
-
-
-def _restore_old_pins(tried: str, old: str, targets: Targets) -> str:
-    """Return the ``tried`` lock file with the old pins in place of its builds and commits, which may be gone."""
-    old_packages = list_locked_packages(parse_yaml(old))
-    old_versions = {(package.name, package.version) for package in old_packages}
-    for package in list_locked_packages(parse_yaml(tried)) - old_packages:
-        is_scratch = is_commit_id(package.version) or package.version == format_build_specifier(package.name)
-        if is_scratch and (target := targets.get(package.name)):
-            if (package.name, target.pin.current) in old_versions:
-                tried = tried.replace(package.version, target.pin.current)
-            elif not is_commit_id(package.version):
-                return old
-    return restore_entries(tried, old)
 
 
 def _move_specifier(targets: Targets, name: str, specifier: str) -> str:
@@ -126,20 +120,26 @@ def _move_allowed_build(targets: Targets, key: str) -> str:
     return key
 
 
+def _name_versions(files: ProjectFiles, members: Iterable[str], versions: Mapping[str, str]) -> dict[str, str]:
+    """Return the manifests with ``versions`` in place of their ranges, also of those from a catalog."""
+
+    def name_version(name: str, specifier: str) -> str:
+        is_named = name in versions and is_range(resolve_catalogs(files, [(name, specifier)])[0][1])
+        return versions[name] if is_named else specifier
+
+    return rewrite_manifests(files, members, name_version)
+
+
 def _override_with_builds(files: ProjectFiles, members: Iterable[str], targets: Targets) -> dict[str, str]:
     """Return the texts with which pnpm takes a local build for each range that accepts its version."""
     versions = {name: version for name, version in map_versions(targets).items() if not targets[name].target}
-
-    def name_version(name: str, specifier: str) -> str:
-        # An override for one version applies neither to a tag nor to a catalog.
-        is_built = name in versions and is_range(resolve_catalogs(files, [(name, specifier)])[0][1])
-        return versions[name] if is_built else specifier
 
     def allow_build(key: str) -> str:
         name, _ = split_key(key)
         return f"{name}@{format_build_specifier(name)}" if name in versions else key
 
-    edits = rewrite_manifests(files, members, name_version)
+    # An override for one version applies neither to a tag nor to a catalog.
+    edits = _name_versions(files, members, versions)
     edits |= rewrite_allowed_builds(apply_edits(files, edits), allow_build)
     edited = apply_edits(files, edits)
     overrides = {f"{name}@{version}": format_build_specifier(name) for name, version in versions.items()}

@@ -6,7 +6,14 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 import yaml
 
 from bot.toolchains.node.allowed_builds import BUILD_SETTINGS, mask_allowed_versions
-from bot.toolchains.node.package_json import MANIFEST, format_json, list_spans, moves_only_in_groups, read_manifest
+from bot.toolchains.node.package_json import (
+    MANIFEST,
+    format_json,
+    list_spans,
+    moves_only_in_groups,
+    moves_only_in_section,
+    read_manifest,
+)
 from bot.toolchains.node.specifiers import VERSION_PATTERN
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
@@ -23,7 +30,11 @@ def read_settings(files: ProjectFiles) -> Table:
 def read_catalogs(settings: Table) -> dict[str, Table]:
     """Return the catalogs of ``pnpm-workspace.yaml``, each of which has specifiers by the package's name."""
     named = {name: as_table(catalog) for name, catalog in as_table(settings.get("catalogs")).items()}
-    return {"default": as_table(settings.get("catalog"))} | named
+    return {"default": as_table(settings, "catalog", "entries") or as_table(settings, "catalog")} | named
+
+
+def read_overrides(settings: Table) -> Table:
+    return as_table(settings, "overrides", "rules") or as_table(settings, "overrides")
 
 
 def resolve_catalogs(files: ProjectFiles, declared: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
@@ -39,7 +50,10 @@ def rewrite_catalogs(files: ProjectFiles, rewrite: Callable[[str, str], str]) ->
     sections = _read_nodes(_compose(text))
     values = {
         node: rewrite(name, node.value)
-        for catalog in (sections.get("catalog"), *_read_nodes(sections.get("catalogs")).values())
+        for catalog in (
+            _enter_group(sections.get("catalog"), "entries"),
+            *_read_nodes(sections.get("catalogs")).values(),
+        )
         for name, node in _read_nodes(catalog).items()
         if isinstance(node, yaml.ScalarNode)
     }
@@ -51,8 +65,8 @@ def rewrite_allowed_builds(files: ProjectFiles, rewrite: Callable[[str], str]) -
     text = files.texts.get(SETTINGS_FILE, "")
     keys = [
         entry[0] if isinstance(section, yaml.MappingNode) else entry
-        for name, section in _read_nodes(_compose(text)).items()
-        if name in BUILD_SETTINGS
+        for name, node in _read_nodes(_compose(text)).items()
+        if name in BUILD_SETTINGS and (section := _enter_group(node, "rules"))
         for entry in section.value
     ]
     edits = _replace_values(text, {key: rewrite(key.value) for key in keys if isinstance(key, yaml.ScalarNode)})
@@ -85,7 +99,7 @@ def _insert_overrides(text: str, overrides: Table) -> str:
         return _insert_overrides("packages:\n  - .\n", overrides)
     quote = "'" if text.count("'") > text.count('"') else '"'
     lines = [f"{quote}{key}{quote}: {quote}{value}{quote}" for key, value in overrides.items()]
-    section = _read_nodes(root).get("overrides")
+    section = _enter_group(_read_nodes(root).get("overrides"), "rules")
     if section is None and not root.flow_style:
         return "\n  ".join((f"{text.rstrip()}\noverrides:", *lines)) + "\n"
     if isinstance(section, yaml.MappingNode) and not section.flow_style:
@@ -95,7 +109,7 @@ def _insert_overrides(text: str, overrides: Table) -> str:
         settings = as_table(yaml.safe_load(text))
     except (yaml.YAMLError, ValueError):
         return text
-    return yaml.safe_dump({**settings, "overrides": {**as_table(settings, "overrides"), **overrides}})
+    return yaml.safe_dump({**settings, "overrides": {**read_overrides(settings), **overrides}})
 
 
 def _compose(text: str) -> yaml.Node | None:
@@ -115,6 +129,12 @@ def _replace_values(text: str, values: Mapping[yaml.ScalarNode, str]) -> dict[st
     return {SETTINGS_FILE: new_text} if new_text != text else {}
 
 
+def _enter_group(setting: yaml.Node | None, key: str) -> yaml.Node | None:
+    """Return the entries of a setting. Since pnpm 12, they may be under ``key``, beside the setting's options."""
+    entries = _read_nodes(setting).get(key)
+    return entries if isinstance(entries, yaml.MappingNode) else setting
+
+
 def _read_nodes(node: yaml.Node | None) -> dict[str, yaml.Node]:
     pairs = node.value if isinstance(node, yaml.MappingNode) else ()
     return {key.value: value for key, value in pairs}
@@ -129,6 +149,9 @@ def moves_only_in_settings(before: str, after: str, packages: Collection[str]) -
         len(parse_documents(before)) == len(parse_documents(after)) == 1
         and omit_keys(old, compared_below) == omit_keys(new, compared_below)
         and _list_other_exemptions(old, packages) == _list_other_exemptions(new, packages)
+        and moves_only_in_section(
+            *(omit_keys(as_table(each, "catalog"), ("entries",)) for each in (old, new)), packages
+        )
         and moves_only_in_groups(read_catalogs(old), read_catalogs(new), packages)
     )
 
