@@ -68,7 +68,7 @@ MOVES = [
     (
         "pyproject.toml",
         (
-            f'[[tool.uv.index]]\nurl = "a"\n\n[tool.uv.sources]\nmy-lib = {{ git = "{ADDRESS}", rev = "«v1|{NEW}»" }}\n\n'
+            f'[[tool.uv.index]]\nurl = "a"\n[tool.uv.sources]\nmy-lib = {{ git = "{ADDRESS}", rev = "«v1|{NEW}»" }}\n\n'
             '[[tool.uv.index]]\nurl = "b"\n'
         ),
     ),
