@@ -16,6 +16,8 @@ LINKS_FOLDER = ".git/ecos-links"
 BUILDS_FOLDER = f"{LINKS_FOLDER}/builds"
 MOVE_FOLDER = f"{LINKS_FOLDER}/move"
 """The folder for the files of a move. The tests of a trial get what the move has left there, at the same path."""
+REFUSAL_EXIT_CODE = 78
+"""The code with which a command of a move says that only a person can move the pins."""
 
 
 @dataclass(frozen=True, slots=True)

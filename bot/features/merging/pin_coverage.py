@@ -64,7 +64,7 @@ async def are_changes_covered(changes: Collection[PackageChange], pinned: Pinned
 
 
 async def _resolve_go_tag(change: PackageChange, pinned: PinnedPull, state: State, send: Send) -> PackageChange:
-    """Return ``change`` with its commit. Go names a commit by its tag if it has one, and ``go.sum`` keeps that fixed."""
+    """Return ``change`` with its commit. Go names a commit by its tag if it has one, which ``go.sum`` fixes."""
     pins = (
         pin for pin in pinned.pins if (pin.toolchain, pin.package, pin.kind) == ("go", change.package, PinKind.COMMIT)
     )

@@ -20,7 +20,7 @@ from bot.runner.pins.lock_patches import read_patched_locks
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pins, list_install_variables, names_new_registry
-from bot.toolchains.toolchain import MoveRequest, PinMove, ProjectFiles
+from bot.toolchains.toolchain import REFUSAL_EXIT_CODE, MoveRequest, PinMove, ProjectFiles
 from bot.vocabulary import PinKind
 
 
@@ -116,7 +116,8 @@ class PinMover:
                 await asyncio.to_thread(checkout.write_manifests, move.edits)
                 checkout.write_move_files({path: text.encode() for path, text in move.files.items()})
             for move in () if self.only_edits else moves:
-                await self._run_commands(move, job)
+                if not await self._run_commands(move, job):
+                    return MovedPins(self.head.commit, self.surroundings)
             move_files = await asyncio.to_thread(checkout.read_move_files)
             commit = await checkout.commit_changes()
         refusals = {package: reason for move in moves for package, reason in move.refusals.items()}
@@ -143,13 +144,17 @@ class PinMover:
             if targets := [goal.describe_for_toolchain() for goal in goals if goal.pin.toolchain == toolchain.name]:
                 yield toolchain.plan_moves(MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks))
 
-    async def _run_commands(self, move: PinMove, job: LaunchJob) -> None:
+    async def _run_commands(self, move: PinMove, job: LaunchJob) -> bool:
+        """Run the commands of ``move``, and return False if one of them leaves the pins to a person."""
         variables = list_install_variables(job.profile.setup_commands_for(job.repository))
         commands = tuple(ProjectCommand(words, variables=variables) for words in move.commands)
         job = replace(job, link=replace(job.link, variables={**job.link.variables, **move.variables}))
         ending = await supervise.run_commands(job, "the pin command", commands)
+        if ending.exit_code == REFUSAL_EXIT_CODE:
+            return False
         if ending.kind != "exited":
             raise PinCommandFailed(job.format_for_people(ending.command), ending.output)
+        return True
 
     async def _check_commit(self, result: MovedPins) -> str:
         """Return why the result must not be published, if there is a reason."""

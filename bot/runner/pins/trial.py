@@ -115,6 +115,7 @@ class PinTrialRun:
             judge,
             target=replace(judge.target, commit=merged),
             surroundings=surroundings,
+            is_merge=False,  # If the base has failures, it has just run.
             other_baselines=(*judge.other_baselines, self._prepare_work_with_stand_ins),
         ).judge()
         if failure := judgement.run.set_up_failure:

@@ -77,10 +77,11 @@ def avoid_mirror(plan_file: Path, lock: Path) -> None:
         lock.write_bytes(plan["lock"].encode())
         has_failed = subprocess.call([*plan["command"], f"--default-index={replaced[0]}"]) != 0  # noqa: S603 it is uv
     if has_failed or list_replaced_registries():
-        sys.exit(
+        sys.stderr.write(
             f"Your settings of uv would write another registry into {lock}, such as your mirror. "
-            "Let uv use the lock file's registry, or set `pin: []` in the profile and move the pin yourself."
+            "Let uv use the lock file's registry, or move the pin yourself.\n"
         )
+        sys.exit(78)  # This is REFUSAL_EXIT_CODE, which a script cannot import.
 
 
 def renew_export(output: Path, export: Path) -> None:

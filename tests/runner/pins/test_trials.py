@@ -63,9 +63,9 @@ async def test_registry_that_is_down_during_the_trial_starts_no_agent(plan):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("waits", [False, True])
-async def test_pin_that_the_profile_keeps_is_named_first_and_stays_unless_the_person_waits(plan, waits):
-    plan.machine.configure(pin=())
+@pytest.mark.parametrize(("pin", "waits"), [((), False), ((), True), ((("sh", "-c", "exit 78"),), False)])
+async def test_pin_that_the_profile_keeps_is_named_first_and_stays_unless_the_person_waits(plan, pin, waits):
+    plan.machine.configure(pin=pin)
     plan.lab.scripts.set(APP_ISSUE, Step(write=UNTESTED_USE))
     await plan.run_once()
 
