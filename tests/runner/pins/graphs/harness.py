@@ -139,7 +139,7 @@ class GraphPlan(PinnedPlan):
             LIST_OPERATION, ListMerge(PLAN, wait_for_pins=self.graph.waits_for_pins)
         )
         rows = (*listed.pulls, *listed.left_out, *listed.warnings)
-        self.transcript += (f"Listed: {row.item} {row.note} {row.pins}" for row in rows)
+        self.transcript += (f"Listed: {row.item} {row.note} {row.pins} {row.pin_findings}" for row in rows)
         return listed
 
     async def merge(self, listed):

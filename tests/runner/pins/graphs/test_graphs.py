@@ -53,7 +53,9 @@ async def check_merged_code(plan, rows):
         for name, edition in list_editions(report):
             if name == ADDED and package.has_lock:
                 assert edition == "1.0.0", "the version differs from the tried one"
-                assert package.name == graph.adder or ADDED in rows[package.name].pins
+                assert package.name == graph.adder or any(
+                    ADDED in line.words for line in rows[package.name].pin_findings
+                )
             elif name in NAMES and edition != "new":
                 assert (edition, graph.waits_for_pins, graph.get_package(name).is_in_registry) == ("old", False, True)
                 assert f"keeps the old {name}" in rows[package.name].pins
