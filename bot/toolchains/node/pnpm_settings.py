@@ -144,14 +144,13 @@ def moves_only_in_settings(before: str, after: str, packages: Collection[str]) -
     """Return whether two texts of ``pnpm-workspace.yaml`` differ only in versions of ``packages``."""
     old = mask_allowed_versions(parse_yaml(before), packages)
     new = mask_allowed_versions(parse_yaml(after), packages)
+    old_options, new_options = (omit_keys(as_table(each, "catalog"), ("entries",)) for each in (old, new))
     compared_below = ("catalog", "catalogs", _YOUNG_RELEASES_KEY)
     return (
         len(parse_documents(before)) == len(parse_documents(after)) == 1
         and omit_keys(old, compared_below) == omit_keys(new, compared_below)
         and _list_other_exemptions(old, packages) == _list_other_exemptions(new, packages)
-        and moves_only_in_section(
-            *(omit_keys(as_table(each, "catalog"), ("entries",)) for each in (old, new)), packages
-        )
+        and moves_only_in_section(old_options, new_options, packages)
         and moves_only_in_groups(read_catalogs(old), read_catalogs(new), packages)
     )
 
