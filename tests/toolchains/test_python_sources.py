@@ -124,6 +124,7 @@ def test_package_that_the_project_has_from_its_own_source_is_kept_or_the_link_fa
         projects.check(("uv", "lock"))
     else:
         write_files(projects.app, {"requirements.txt": f"acme-numbers==1.0.0\n{requirement}\n"})
+    (projects.library / "part/pyproject.toml").unlink()  # This package of the library would stand in too.
     change_library(projects, addresses, "acme-base")
     projects.link(projects.kit.setup)
     assert read_owner(projects) == "acme"
@@ -161,6 +162,7 @@ def test_link_searches_where_the_setup_does(projects, addresses, place):
     options = ("--no-index", "--find-links=requirements/wheels") if place == "command" else ()
     files = {"requirements.txt": "-r requirements/index.txt\nacme-numbers==1.0.0\n", "requirements/index.txt": in_file}
     write_files(projects.app, files)
+    (projects.library / "part/pyproject.toml").unlink()  # This package of the library would stand in too.
     change_library(projects, addresses, "acme-base")
     pip = ("uv", "pip") if isinstance(projects.kit, UvKit) else (VENV_PYTHON, "-m", "pip")
     create = (sys.executable, "-m", "venv", "--without-pip", ".venv")
