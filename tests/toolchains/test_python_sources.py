@@ -162,7 +162,6 @@ def test_link_searches_where_the_setup_does(projects, addresses, place):
     options = ("--no-index", "--find-links=requirements/wheels") if place == "command" else ()
     files = {"requirements.txt": "-r requirements/index.txt\nacme-numbers==1.0.0\n", "requirements/index.txt": in_file}
     write_files(projects.app, files)
-    (projects.library / "part/pyproject.toml").unlink()  # This package of the library would stand in too.
     change_library(projects, addresses, "acme-base")
     pip = ("uv", "pip") if isinstance(projects.kit, UvKit) else (VENV_PYTHON, "-m", "pip")
     create = (sys.executable, "-m", "venv", "--without-pip", ".venv")
