@@ -203,7 +203,7 @@ def _iter_content_findings(facts: PullFacts) -> _Findings:
     if facts.emptied_issues:
         yield _build_hold(MergeStage.WAITING, MergeCause.WORK_REMOVED, *facts.emptied_issues)
     # Not even --despite-checks merges a commit that may pin a version without the code that it uses.
-    if facts.has_failed_trial and facts.awaited:
+    if facts.awaits_pin_repair and facts.awaited:
         yield _build_hold(MergeStage.CHECKS_FAILED, MergeCause.PINS_FAILED)
     if facts.pin_stage is PinStage.FAILS:
         yield Hold(MergeStage.DEPENDENCY)
@@ -240,7 +240,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
         yield _require(other, Reading.DROPPED_WORK)
         if other.dropped:
             yield _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_DROPPED, pull)
-        if other.has_failed_trial:
+        if other.awaits_pin_repair:
             yield _build_hold(MergeStage.DEPENDENCY, MergeCause.PINS_FAILED, pull)
         if other.shown.mergeable is None:
             yield WAIT

@@ -11,41 +11,52 @@ from bot.record.pins import PackageChange, PinFate, PinTrial
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
+from bot.toolchains.tags import is_same_version, sort_releases
 from bot.vocabulary import PinKind
 
 _COMMIT_PATTERN = re.compile("[0-9a-f]{12,64}")
 """Matches a commit as a lock file names it. Go writes 12 digits."""
 
 
-def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull) -> Hold | None:
-    """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure."""
+def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Hold | None:
+    """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure.
+
+    ``libraries`` are the unmerged pull requests that ``pinned`` builds on.
+    """
     if trial is None:
         return None
     shown = pinned.trial or PinTrial()
     names = [change.package for change in list_unshown_changes(trial.changes, pinned)]
     # Even without a trial, the list says which pins need a release.
     releases = {pin.package for pin in pinned.pins if pin.kind is PinKind.RELEASE}
+    known_repos = {pin.repo for pin in pinned.pins} | {pin.repo for pin in shown.pins}
     for pin in trial.pins:
         is_announced = pin in shown.pins or (pin.fate is PinFate.RELEASE and pin.package in releases)
-        if pin.needs_person and not is_announced:
+        if pin.repo not in known_repos or (pin.needs_person and not is_announced):
             names.append(pin.package)
-    has_new_wait = shown.do_old_pins_pass and trial.do_old_pins_pass is False and not pinned.awaits_pins
+    # A library that merged with its old pin could never give this pull request the new version.
+    may_library_keep = any(
+        pin.kind is PinKind.RELEASE for other in libraries if not other.awaits_pins for pin in other.pins
+    )
+    has_new_wait = (
+        (shown.do_old_pins_pass or may_library_keep) and trial.do_old_pins_pass is False and not pinned.awaits_pins
+    )
     if names or has_new_wait or (trial.needs_review and not shown.needs_review):
         return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
     return None
 
 
-def list_unshown_changes(changes: Iterable[PackageChange], pinned: PinnedPull) -> list[PackageChange]:
+def list_unshown_changes(changes: Collection[PackageChange], pinned: PinnedPull) -> list[PackageChange]:
     """List the ``changes`` that were not shown, and are no other version of a library from its own source. Pure."""
     shown = set(pinned.trial.changes if pinned.trial else ())
-    kinds = {pin.package: pin.kind for pin in pinned.pins}
+    pins = {pin.package: pin for pin in pinned.pins}
 
     def is_library_version(change: PackageChange) -> bool:
-        if change.package not in kinds:
+        if change.package not in pins:
             return False
         if change.has_new_source and replace(change, version="", digest="") not in shown:
             return False
-        return change.is_removed or kinds[change.package] is PinKind.RELEASE or _adds_commit(change)
+        return change.is_removed or _adds_commit(change) or _is_announced_release(change, pins[change.package], changes)
 
     return [change for change in changes if not (change in shown or is_library_version(change))]
 
@@ -73,6 +84,17 @@ async def _resolve_go_tag(change: PackageChange, pinned: PinnedPull, state: Stat
         return change
     tag = f"v{change.version}"
     return replace(change, version=await remote.fetch_merge_base(tag, tag) or change.version)
+
+
+def _is_announced_release(added: PackageChange, pin: LibraryPin, changes: Iterable[PackageChange]) -> bool:
+    """Return whether ``added`` is the release that the requester has named, or else no step back."""
+    if pin.kind is not PinKind.RELEASE:
+        return False
+    if pin.release:
+        return is_same_version(added.version, pin.release)
+    old = [change.version for change in changes if change.is_removed and change.package == added.package]
+    releases = sort_releases([*old, added.version])
+    return len(releases) <= 1 or added.version in old or releases[0] != added.version
 
 
 def _adds_commit(change: PackageChange) -> bool:

@@ -25,7 +25,7 @@ from bot.vocabulary import IssueId, Language, PinStage, RepoId
 _TEXTS = MessageTemplates(__file__)
 
 
-def announce_pins(pinned: PinnedPull, reader: PinReader) -> Markdown:
+def announce_pins(pinned: PinnedPull, reader: PinReader, *, despite_checks: bool = False) -> Markdown:
     """Return the whole sentences that say what becomes of each pin. They are empty without pins."""
     audience = reader.audience
     state = audience.state
@@ -35,7 +35,9 @@ def announce_pins(pinned: PinnedPull, reader: PinReader) -> Markdown:
         return reader.say.trial_failed(name=str(get_issue_ref(state, pinned.pull)))
     sentences = [*_announce_fates(pinned, reader)]
     if pinned.trial is None and not find_obstacle_for_person(pinned, state):
-        sentences.append(reader.say.pins_untried(waits=pinned.awaits_pins))
+        plan = pinned.test_plan
+        has_test = not (despite_checks or pinned.despite_checks or plan.untested or plan.comes_late)
+        sentences.append(reader.say.pins_untried(waits=pinned.awaits_pins, has_test=has_test))
     if may_keep_pins(pinned, state):
         sentences.append(reader.say.how_to_wait(is_comment=audience.where is not None))
     return Markdown(" ").join(sentences)

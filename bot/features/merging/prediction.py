@@ -23,7 +23,7 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
@@ -137,7 +137,7 @@ def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[Is
     """Return ``pull`` as a request would have it, from what ecos has read."""
     head = audience.state.head_commits.get(pull, "")
     may_update = is_open_same_repo_pull(pull, audience.state)
-    pins = tuple(stand_in.pin for stand_in in list_stand_ins(pull, head, audience.state))
+    pins = list_unmoved_pins(pull, head, audience.state)
     return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
 
 

@@ -96,7 +96,7 @@ def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
         shown=PullState(pinned.head, pinned.base, mergeable=False if has_conflict else None),
         checks=PullChecks(judge_stored_checks(pull, state, read_text=audience.words)),
         dependency_merged_at=find_last_dependency_merge_time(pull, state),
-        has_failed_trial=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),
+        awaits_pin_repair=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),
         dropped=tuple(list_dropped_issues(pull, state)),
     )
 

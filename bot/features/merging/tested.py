@@ -51,7 +51,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
             return (
                 _judge_outcome(test)
                 or _judge_gap(test.gap, pinned.test_plan.gap)
-                or judge_new_trial(test.trial, pinned)
+                or judge_new_trial(test.trial, pinned, unmerged)
             )
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),

@@ -127,7 +127,7 @@ class PinJob(PullJob, frozen=True, kw_only=True):
     """The commits that have passed without stand-ins."""
     is_awaited: bool
     """Whether a request to merge waits for the pull request."""
-    may_keep_pins: bool = False
+    accepts_old_pins: bool = False
     """Whether that request lets the pins stay that need a person, if the tests pass so."""
     have_old_pins_failed: bool = False
     """Whether a trial has failed without these pins."""

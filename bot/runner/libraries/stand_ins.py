@@ -24,12 +24,6 @@ class PinnedSibling:
     pin: Pin
 
 
-def find_pin_for_profile(
-    profile: AgentLaunchProfile, repository: str, files: ProjectFiles, library: Library
-) -> Pin | None:  # TRANSITION
-    return next(iter(map_pins(profile, repository, files, [library])[library.repository]), None)
-
-
 def map_pins(
     profile: AgentLaunchProfile, repository: str, files: ProjectFiles, libraries: Sequence[Library]
 ) -> dict[str, list[Pin]]:

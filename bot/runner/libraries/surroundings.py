@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
@@ -37,6 +38,8 @@ class Surroundings:
     """The variables with which the set-up finds what a trial has moved the pins to."""
     move_files: Mapping[str, bytes] = field(default_factory=dict)
     """The files that this move has left in ``MOVE_FOLDER``, by their path from the working tree."""
+    move_tree: Path | None = None
+    """The working tree of a move to local builds, whose addresses hold only there."""
 
     @property
     def served_copies(self) -> list[ServedCopy]:

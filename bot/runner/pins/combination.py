@@ -13,6 +13,8 @@ from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.goals import PinGoal, build_published_goal, gather_for_goals, list_chosen_targets
 from bot.runner.pins.moving import MovedPins, PinMover
 from bot.runner.testing.commit_tests import CommitTester
+from bot.toolchains.table import get_toolchain
+from bot.toolchains.toolchain import ProjectFiles
 from bot.vocabulary import PinKind
 
 _LIBRARY_CHECKOUT_NAME = "pins"
@@ -41,6 +43,8 @@ class CombinationBuilder:
     """Whether a pin, also one of a library, has turned out to lack a release."""
     needs_move_by_hand: bool = field(default=False, init=False)
     """Whether a pin, also one of a library, has stayed although it was to move."""
+    current_repository: str = field(default="", init=False)
+    """The repository whose move has begun last, and so the one that a failure belongs to."""
     _libraries: dict[int, Sibling] = field(default_factory=dict, init=False)
     """Each library that was needed so far, with its own pins moved."""
 
@@ -71,10 +75,19 @@ class CombinationBuilder:
         add_to_log(self.tester.log, f"=== the trial moves in {base.repository}: {targets or 'nothing'}")
         # The lock file of a library would name local builds, which the checkouts of its users lack.
         mover = PinMover(self.tester, head, surroundings, lock_patch, only_edits=bool(built) and head != self.head)
+        if mover.only_edits and self._is_set_up_by_users(base, files, due):
+            mover = replace(mover, only_edits=False, commits_builds=True)
+        self.current_repository = base.repository
         move = await mover.move_pins(due)
         self.needs_release |= bool(unreleased)
         self.needs_move_by_hand |= bool(move.unmovable)
         return Combination(goals, unreleased, move)
+
+    def _is_set_up_by_users(self, library: BaseCommit, files: ProjectFiles, goals: Sequence[PinGoal]) -> bool:
+        """Return whether an installer will clone ``library``, and look there for the local builds among ``goals``."""
+        kinds = {row.pin.kind for row in self.surroundings.stand_ins if row.sibling.remote.id == library.remote.id}
+        toolchains = (get_toolchain(goal.pin.toolchain) for goal in goals if not goal.target)
+        return PinKind.COMMIT in kinds and all(row and row.is_set_up_by_users(files) for row in toolchains)
 
     async def _prepare_library(self, sibling: Sibling) -> Sibling:
         """Return ``sibling`` with the moves that its own pull request will get before its merge."""

@@ -37,7 +37,7 @@ async def describe_trial(
     has_own_commands = bool(parts.profile.pin_commands_for(head.base.repository))
     changed_paths = await read_diff(git, head.commit, move.commit)
     stale_files = await find_stale_files(git, move.commit, move.moved)
-    is_covered = not has_own_commands or all(goal.pin.toolchain for goal in moved.goals)
+    is_covered = not has_own_commands or all(goal.pin.toolchain and goal.target for goal in moved.goals)
     if all(goal.is_published for goal in move.moved):
         packages = [(goal.pin.toolchain, goal.pin.package) for goal in moved.goals]
         after = move.surroundings.files

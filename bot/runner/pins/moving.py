@@ -27,10 +27,11 @@ from bot.vocabulary import PinKind
 class PinCommandFailed(Exception):
     """A command has failed, and the log says why. ``command`` is empty if a bound of the project excludes a target."""
 
-    def __init__(self, command: str, output: str = "") -> None:
+    def __init__(self, command: str, output: str = "", *, is_timed_out: bool = False) -> None:
         super().__init__(command)
         self.command = command
         self.output = output
+        self.is_timed_out = is_timed_out
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +57,8 @@ class PinMover:
     """The changes to lock files with which a trial has passed."""
     only_edits: bool = False
     """Whether to leave the lock files outdated, since only the project's users read the result."""
+    commits_builds: bool = False
+    """Whether the result must have the local builds among its files."""
 
     async def move_pins(self, goals: Sequence[PinGoal]) -> MovedPins:
         """Move the pins that can move. The log says why any other cannot."""
@@ -126,6 +129,7 @@ class PinMover:
             files=await read_project_files(self._git, commit),
             move_variables={name: value for move in moves for name, value in move.variables.items()},
             move_files=move_files,
+            move_tree=job.workspace if builds else None,
         )
         moved = [goal for goal in goals if not self._log_refusal(refusals.get(goal.pin.package, ""))]
         return MovedPins(commit, surroundings, moved)
@@ -142,7 +146,8 @@ class PinMover:
         setup = list_root_commands(profile.setup_commands_for(repository))
         for toolchain in TOOLCHAINS:
             if targets := [goal.describe_for_toolchain() for goal in goals if goal.pin.toolchain == toolchain.name]:
-                yield toolchain.plan_moves(MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks))
+                request = MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks, self.commits_builds)
+                yield toolchain.plan_moves(request)
 
     async def _run_commands(self, move: PinMove, job: LaunchJob) -> bool:
         """Run the commands of ``move``, and return False if one of them leaves the pins to a person."""
@@ -153,7 +158,9 @@ class PinMover:
         if ending.exit_code == REFUSAL_EXIT_CODE:
             return False
         if ending.kind != "exited":
-            raise PinCommandFailed(job.format_for_people(ending.command), ending.output)
+            raise PinCommandFailed(
+                job.format_for_people(ending.command), ending.output, is_timed_out=ending.kind == "limit"
+            )
         return True
 
     async def _check_commit(self, result: MovedPins) -> str:

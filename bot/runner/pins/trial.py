@@ -18,11 +18,13 @@ from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.wording import describe_new_failures
 
 _OUTAGE_PATTERN = re.compile(
-    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC|(?:code E|ERR_PNPM_FETCH_)(?:5\d\d|429))\b"
+    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC"
+    r"|(?:code E|ERR_PNPM_FETCH_)(?:5\d\d|40[137]|429))\b"
     r"|(?i:connection (?:refused|reset|timed out)|operation timed out|read timed out|i/o timeout|no space left"
     r"|could(?:n't| not) (?:resolve host|connect)|name resolution|no such host|dns error|error sending request"
     r"|network is unreachable|failed to establish a new connection|too many 5\d\d error|returned error: 5\d\d"
-    r"|internal server error|bad gateway|service unavailable|gateway time-?out|too many requests)"
+    r"|internal server error|bad gateway|service unavailable|gateway time-?out|too many requests"
+    r"|401 unauthorized|403 forbidden|certificate verify failed|self.signed cert|unable to (?:get|verify) .{0,20}cert)"
 )
 
 
@@ -40,7 +42,7 @@ class TrialInterrupted(Exception):
 
 
 def is_outage(output: str) -> bool:
-    """Return whether an installer with this ``output`` has failed for its network, its registry or the disk."""
+    """Return whether an installer with this ``output`` has failed for its network, its sign-in or the disk."""
     return _OUTAGE_PATTERN.search(output) is not None
 
 
@@ -98,6 +100,10 @@ class PinTrialRun:
             if builder.keeps_unreleased or not builder.needs_move_by_hand:
                 await self._test(move.commit, move.surroundings)
         except PinCommandFailed as failure:
+            if failure.is_timed_out:
+                raise TrialInterrupted(f"`{failure.command}` has run out of time") from None
+            if builder.current_repository != builder.head.base.repository and not builder.keeps_unreleased:
+                raise TrialInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
             raise self._blame_command(failure.command, failure.output) from None
         except BuildFailed as error:
             raise self._blame_command(error.failure.label, error.failure.output) from None

@@ -107,6 +107,8 @@ class CommitTester:
         """Yield a fresh checkout of ``target``, and the job with which commands run there. Raises BuildFailed."""
         parts = self.parts
         async with check_out_fresh(parts.workspaces, target, surroundings.list_copies()) as checkout:
+            if surroundings.move_tree not in (None, checkout.folder.tree):
+                raise OSError(f"the checkout {surroundings.move_tree} cannot be used again, as the trial of pins needs")
             job = launch.LaunchJob(
                 parts.profile,
                 target.base.repository,

@@ -62,4 +62,4 @@ def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
 )
 def test_failed_trial_holds_the_merge_until_its_repair_or_a_new_commit(test, awaits_repair, holds):
     desk = make_desk([test], requested=APP, awaits_repair=awaits_repair)
-    assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].has_failed_trial is holds
+    assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].awaits_pin_repair is holds

@@ -44,6 +44,16 @@ def test_move_may_differ_from_its_trial_only_in_the_versions_of_libraries(change
     assert list_unshown_changes([change], PINNED) == ([] if is_covered else [change])
 
 
+@pytest.mark.parametrize(
+    ("named", "version", "is_covered"),
+    [("", "1.10", True), ("", "0.9", False), ("2.0", "2.0.0", True), ("2.0", "1.10", False)],
+)
+def test_release_must_be_the_named_one_or_else_newer(named, version, is_covered):
+    changes = [PackageChange("other", "1.2", "registry", is_removed=True), PackageChange("other", version, "registry")]
+    pinned = replace(PINNED, pins=(replace(PINS[1], release=named),))
+    assert list_unshown_changes(changes, pinned) == ([] if is_covered else changes[1:])
+
+
 def make_desk(pinned=PINNED, **library_pull):
     """Return a GitHub whose library has the commits ``MAIN``, and ``SIDE`` on a branch after the merge."""
     histories = {commit: MAIN[: position + 1] for position, commit in enumerate(MAIN)} | {SIDE: [OLD, MERGE, SIDE]}
@@ -104,6 +114,7 @@ NEW_TRIALS = {
     "fewer changes": ({"changes": ()}, {}, None),
     "further package": ({"changes": (replace(UNITS, package="more"),)}, {}, ("more",)),
     "none was shown": ({"changes": (UNITS,)}, {"trial": None}, ("units",)),
+    "further library": ({"pins": (TriedPin(APP.repo, "more", PinFate.MOVES),)}, {}, ("more",)),
     "pin cannot move": ({"pins": UNMOVABLE}, {}, ("lib",)),
     "that was shown": ({"pins": UNMOVABLE}, {"trial": replace(SHOWN, pins=UNMOVABLE)}, None),
     "pin from a registry": ({"pins": (TriedPin(OTHER.repo, "other", PinFate.RELEASE),)}, {}, None),
@@ -117,3 +128,11 @@ NEW_TRIALS = {
 def test_new_trial_stops_the_merge_if_it_finds_what_the_list_did_not_show(found, request_fields, names):
     hold = judge_new_trial(replace(SHOWN, **found), replace(PINNED, **request_fields))
     assert hold == (None if names is None else stop("checks-failed", "pins-changed", names=names))
+
+
+@pytest.mark.parametrize(
+    ("library", "stops"), [({}, False), ({"pins": PINS}, True), ({"pins": PINS, "awaits_pins": True}, False)]
+)
+def test_first_trial_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
+    hold = judge_new_trial(PinTrial(do_old_pins_pass=False), replace(PINNED, trial=None), [pin(**library)])
+    assert bool(hold) is stops

@@ -52,6 +52,8 @@ def test_old_release_is_found_where_it_is_the_only_allowed_version(text, is_stal
         ("npm error code ECONNREFUSED", True),
         ("Caused by: error sending request for url", True),
         ("HTTP status server error (503 Service Unavailable)", True),
+        ("npm error code E401", True),
+        ("SSL: certificate verify failed", True),
         ("npm error code E503", True),
         ("app.py:1:80: E501 line too long", False),
         ("npm error code ERESOLVE", False),

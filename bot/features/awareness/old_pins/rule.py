@@ -5,11 +5,12 @@ from collections.abc import Collection, Iterator
 from bot.features.awareness.old_pins.facts import PINS_MOVED_LATER
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
+from bot.features.merging.trial_texts import PinReader
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import KeptPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, find_pin_result
 from bot.state.model import State
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, Language, RepoId
 from bot.work.endings import is_done
 
 
@@ -43,9 +44,10 @@ def find_old_pin_signals(work: OpenWork, plans: Collection[IssueId] | None = Non
 def build_old_pin_values(pull: IssueId, audience: Audience) -> dict[str, object]:
     """Return the values for the signal's sentence. It names no package of a library that its readers may not know."""
     pins = find_old_pins(audience.state).get(pull, [])
+    has_names = PinReader(audience, Language.ENGLISH).may_see_names(pull)
     return {
         "repository": audience.render_repo_name(pull.repo),
         "name": str(audience.render_short_name(pull)),
-        "packages": sorted({pin.package for pin in pins if audience.can_name_repo(pin.repo)}),
+        "packages": sorted({pin.package for pin in pins if has_names and audience.can_name_repo(pin.repo)}),
         "is_watched": all(pin.current for pin in pins),
     }

@@ -108,6 +108,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         command=f'ecos plan "{get_issue_ref(audience.state, item)}"',
         releases=arguments.releases,
         waived=waived,
+        despite_checks=arguments.despite_checks,
         offers=arguments.offers,
         wait_for_pins=arguments.wait_for_pins,
     )
@@ -157,6 +158,7 @@ def describe_merge(
     command: str = PLAN_COMMAND,
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
+    despite_checks: bool = False,
     offers: Sequence[MergeTestOffer] = (),
     wait_for_pins: bool = False,
     readable: Collection[RepoId] | None = None,
@@ -194,7 +196,7 @@ def describe_merge(
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
-            pins=str(announce_pins(pinned, reader)),
+            pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
             pin_findings=list_pin_findings(pinned, reader),
             may_keep_pins=may_keep_pins(pinned, state),
             trial=digest_findings(pinned, state),

@@ -11,6 +11,7 @@ from bot.features.runs.jobs.booking import PLAN_REVIEW_KIND
 from bot.features.runs.merge_test_arguments import ReportMergeTest
 from bot.features.runs.pin_arguments import ReportPins
 from bot.features.runs.released import arguments as types
+from bot.features.runs.released.kept_pins import add_kept_pins
 from bot.features.runs.service.agent_callers import build_agent_caller, validate_profile_name
 from bot.features.runs.service.handlers import RunService
 from bot.features.runs.service.jobs.takers import build_offer, name_offer, store_offer
@@ -113,6 +114,8 @@ class ReleasedJobHandlers:
             pull = agent.resolve_item(report.pull_request)
         for job in self._jobs.list_jobs(caller):
             if (job.kind, job.item) == (kind, pull) and self._may_do(job, taker):
+                if isinstance(report, ReportPins) and pull:
+                    report = add_kept_pins(report, pull, caller.state)
                 return await self._jobs.kinds[kind].record_result(agent, Lease("", job, taker), report)
         return False
 

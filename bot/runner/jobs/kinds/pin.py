@@ -7,6 +7,7 @@ from bot.features.runs.pin_arguments import PassedTests, PinJob, PinTarget
 from bot.record.pins import KeptPin
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -27,7 +28,7 @@ from bot.runner.publishing.description import render_pin_subject
 from bot.runner.testing.baselines import Baseline, run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
-from bot.runner.testing.results import SetUpFailure, SuiteRun
+from bot.runner.testing.results import SuiteRun
 from bot.toolchains.table import is_install_command
 from bot.vocabulary import IssueRef, PinStage, RepoName
 
@@ -122,11 +123,11 @@ class _PinJobRun:
             return
         passed = tested.passed
         staying = [*(row.pinned for row in unreleased), *(goal.pinned for goal in tested.move.unmovable)]
-        if passed and job.have_old_pins_failed:
+        if passed and job.have_old_pins_failed and self._head.commit != job.tested_commit:
             # Only the tests tell that a person has moved a pin which no toolchain reads.
             staying = [row for row in staying if row.pin.toolchain]
         kept = [*map(describe_kept_pin, staying)]
-        if passed and (job.may_keep_pins or not kept):
+        if passed and (job.accepts_old_pins or not kept):
             await self._publish(tested.move, passed, kept)
         elif not (passed or (kept and await self._passes_with_stand_ins())):
             await self._report_failing_tests()

@@ -8,6 +8,7 @@ from msgspec import structs
 from bot.errors import UserMistake
 from bot.features.runs.merge_test_arguments import ReportedFiles, ReportMergeTest
 from bot.features.runs.pin_arguments import LockPatches, PassedTests, PinTarget, ReportPins
+from bot.features.runs.released.kept_pins import add_kept_pins
 from bot.features.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.runs.service.jobs.pins import PinJobs
 from bot.features.runs.service.trial_results import read_tried_locks
@@ -164,7 +165,7 @@ async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows,
     passed = PassedTests(commit="head", base="base")
     report = ReportPins(PROFILE, "acme/api#9", "head", passed, kept=(KeptPin(WEB, "web"),))
 
-    assert (await kind.build_order(caller, PIN_LEASE)).may_keep_pins is may_keep
+    assert (await kind.build_order(caller, PIN_LEASE)).accepts_old_pins is may_keep
     assert await kind.record_result(caller, PIN_LEASE, report) is may_keep
     assert [call.result.kept_pins for call in kind.calls.submitted] == [report.kept] * may_keep
 
@@ -182,3 +183,13 @@ async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change,
     reader = await AccessHarness(state, texts={test.tried_locks: test.tried_locks}).build_caller()
 
     assert read_tried_locks(PULL, reader) == LockPatches("patch" if is_given else "")
+
+
+@pytest.mark.parametrize("waits", [False, True])
+async def test_pin_that_an_older_runner_leaves_alone_counts_as_kept_or_is_waited_for(waits):
+    caller = await build_pinning_caller(request_merge(awaits_pins=waits))
+    report = ReportPins(PROFILE, "acme/api#9", "head", PassedTests(commit="head", base="base"))
+
+    report = add_kept_pins(report, PULL, caller.state)
+
+    assert (report.kept, report.obstacle) == (((), "fault") if waits else ((KeptPin(WEB, "web"),), None))

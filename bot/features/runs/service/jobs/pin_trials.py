@@ -15,7 +15,7 @@ from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
-from bot.state.feature_tables.pin_trials import is_trial_due, list_tried_heads
+from bot.state.feature_tables.pin_trials import has_failed_with_pins, is_trial_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
 from bot.vocabulary import IssueId
@@ -67,6 +67,9 @@ def _find_due_trial(pull: IssueId, state: State) -> PinnedPull | None:
 
 def _is_settled(pull: IssueId, libraries: list[IssueId], view: JobView) -> bool:
     """Return whether no agent works for the plan, so that no push is about to outdate a trial."""
+    # What fails in a library's own trial would fail here too, and only the library's agent can repair it.
+    if any(is_trial_due(other, view.state) or has_failed_with_pins(other, view.state) for other in libraries):
+        return False
     work = WorkModel(view.state, lambda _: True, view.now)
     plans = {member.plan for member in list_pull_members(pull, view.state).values()}
     may_change = any(is_about_to_change(other, work, waits_for_checks=False) for other in (pull, *libraries))

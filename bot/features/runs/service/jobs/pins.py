@@ -174,7 +174,7 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
         only_in_workspace=result.only_in_workspace,
         finished_commits=tuple(other.commit for other in results if is_pinning_finished(pull, other, state)),
         is_awaited=is_awaiting_merge(pull, state),
-        may_keep_pins=are_old_pins_accepted(pull, state),
+        accepts_old_pins=are_old_pins_accepted(pull, state),
         have_old_pins_failed=trial is not None and trial.do_old_pins_pass is False,
         tried_locks=read_tried_locks(pull, caller),
     )
