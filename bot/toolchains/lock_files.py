@@ -2,7 +2,8 @@
 
 import re
 
-from bot.toolchains.table import TOOLCHAINS
+from bot.toolchains.node.pnpm_settings import SETTINGS_FILE
+from bot.toolchains.table import TOOLCHAINS, is_manifest
 
 _LOCK_FILES_OF_ROWS = {name for toolchain in TOOLCHAINS for name in toolchain.lock_files}
 _OTHER_LOCK_FILE = re.compile(
@@ -18,3 +19,8 @@ _OTHER_LOCK_FILE = re.compile(
 def is_lock_file(path: str) -> bool:
     name = path.rpartition("/")[2]
     return name in _LOCK_FILES_OF_ROWS or _OTHER_LOCK_FILE.fullmatch(name) is not None
+
+
+def may_hold_tried_versions(path: str) -> bool:
+    """Return whether a move needs the text that its trial gave ``path``. A list of requirements may be compiled."""
+    return is_lock_file(path) or path == SETTINGS_FILE or (is_manifest(path) and path.endswith(".txt"))

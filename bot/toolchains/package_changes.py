@@ -8,6 +8,7 @@ from bot.toolchains.table import TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
 
 SUBMODULE_SOURCE = "submodule"
+_DEFAULT_SOURCES = {toolchain.default_source for toolchain in TOOLCHAINS} - {""}
 
 
 def list_package_changes(before: ProjectFiles, after: ProjectFiles) -> set[PackageChange]:
@@ -60,11 +61,11 @@ def _compare_packages(old: set[ResolvedPackage], new: set[ResolvedPackage]) -> I
     sources_by_name: dict[str, set[str]] = {}
     for package in old:
         sources_by_name.setdefault(package.name, set()).add(package.source)
-    all_sources = {package.source for package in old}
+    known_sources = _DEFAULT_SOURCES | {package.source for package in old}
     for package in old - new:
         yield PackageChange(package.name, package.version, package.source, is_removed=True)
     for package in new - old:
-        has_new_source = package.source not in sources_by_name.get(package.name, all_sources)
+        has_new_source = package.source not in sources_by_name.get(package.name, known_sources)
         yield PackageChange(
             package.name, package.version, package.source, package.digest, has_new_source=has_new_source
         )

@@ -79,7 +79,3 @@ def find_pins(files: ProjectFiles, library: Library) -> list[Pin]:
         if toolchain.is_used(files) and not pins_by_language.get(toolchain.suite):
             pins_by_language[toolchain.suite] = toolchain.find_pins(files, library)
     return [pin for pins in pins_by_language.values() for pin in pins]
-
-
-def find_pin(files: ProjectFiles, library: Library) -> Pin | None:  # TRANSITION
-    return next(iter(find_pins(files, library)), None)

@@ -150,6 +150,8 @@ class MoveRequest:
     targets: Sequence[MoveTarget]
     tried_locks: Mapping[str, str] = field(default_factory=dict)
     """The text that a trial has given each lock file, by its path. All but the targets keep these versions."""
+    commits_builds: bool = False
+    """Whether the local builds go among the project's files, since its users set it up in a clone of their own."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,7 +173,6 @@ class PinMove:
     """For each package that ecos cannot move, why, and what a person must do. The other pins move all the same."""
     conflict: str = ""
     """Which bound of the project excludes a target, and how to raise it. If it is set, nothing moves."""
-    refusal: str = ""  # TRANSITION
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -227,10 +228,12 @@ class Toolchain(BasicToolchain):
     """Those of ``manifests`` that only a program writes. A review folds their diffs."""
     installed_folders: tuple[str, ...] = ()
     """The folders into which it installs packages, at any depth. New files there are never published."""
+    default_source = ""
+    """The source of a package for which a file names none. It is no news for a new package."""
 
+    @abstractmethod
     def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
         """Return the project's pin of each package of ``library``. A dependency on a folder is no pin."""
-        return [*filter(None, [self.find_pin(files, library)])]  # type: ignore[attr-defined] # TRANSITION
 
     def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
         """Return the pins of ``library`` that the package in ``folder`` of ``files`` passes on to its users.
@@ -243,10 +246,13 @@ class Toolchain(BasicToolchain):
     def plan_link(self, request: LinkRequest) -> Link:
         """Return what links the stand-ins of ``request``, whose pins are all of this toolchain."""
 
+    @abstractmethod
     def plan_moves(self, request: MoveRequest) -> PinMove:
         """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once."""
-        row = request.targets[0]  # TRANSITION
-        return self.plan_move(request.files, row.pin, row.target)  # type: ignore[attr-defined,no-any-return]
+
+    def is_set_up_by_users(self, files: ProjectFiles) -> bool:
+        """Return whether an installer that takes this project from git first installs its dependencies in a clone."""
+        return False
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         """List all packages of a lock file or an exported file, or the git requirements of a manifest."""
@@ -256,7 +262,7 @@ class Toolchain(BasicToolchain):
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         """Return whether a commit changes only the requirements of ``packages``, and what ``list_packages`` shows.
 
-        ``before`` and ``after`` have only this toolchain's files that differ, and ``.gitmodules``.
+        ``before`` and ``after`` have only this toolchain's files and submodules that differ.
         """
 
     def list_registries(self, files: ProjectFiles) -> set[str]:

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from bot.toolchains.lock_files import is_lock_file
+from bot.toolchains.lock_files import may_hold_tried_versions
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
@@ -131,10 +131,12 @@ class Workbench:
         assert self.kit.run(tree, "git", "status", "--porcelain", "--ignore-submodules") == ""
         return tree
 
-    def run_moves(self, tree: Path, targets: Sequence[MoveTarget], tried_locks: Mapping[str, str]) -> Mapping[str, str]:
+    def run_moves(
+        self, tree: Path, targets: Sequence[MoveTarget], tried_locks: Mapping[str, str], **options: bool
+    ) -> Mapping[str, str]:
         """Move the pins in the checkout ``tree``, and stage the result. Return the variables of the move."""
         row = get_toolchain(targets[0].pin.toolchain)
-        move = row.plan_moves(MoveRequest(tree, self.read_files(tree), self.kit.setup, targets, tried_locks))
+        move = row.plan_moves(MoveRequest(tree, self.read_files(tree), self.kit.setup, targets, tried_locks, **options))
         assert not move.conflict, f"The move failed: {move.conflict}"
         assert not move.refusals, f"The move failed: {move.refusals}"
         write_files(tree, {**move.edits, **move.files})
@@ -164,14 +166,15 @@ class Workbench:
         tree = self.check_out()
         before = self.read_files(tree)
         tried_texts = tried.texts if tried else {}
-        self.run_moves(tree, targets, {path: text for path, text in tried_texts.items() if is_lock_file(path)})
+        self.run_moves(
+            tree, targets, {path: text for path, text in tried_texts.items() if may_hold_tried_versions(path)}
+        )
         self.kit.run(tree, "git", "commit", "--message=Move the pin")
         self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))
         after = self.read_files(tree)
         assert {*after.names} - {*before.names} <= {"pnpm-workspace.yaml"}
         assert not any(self.origins.name in text for text in after.texts.values())
         same = {path for path, text in before.texts.items() if after.texts.get(path) == text}
-        same.discard(".gitmodules")
         return tuple(
             replace(files, texts={path: files.texts[path] for path in files.texts.keys() - same})
             for files in (before, after)

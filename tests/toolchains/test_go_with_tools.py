@@ -107,7 +107,8 @@ def test_commit_that_no_proxy_has_is_tried_and_leaves_no_trace_in_the_move(bench
         seed_app(bench, ".", MODULE, f"require {MODULE} {first}")
     scratch = bench.commit("lib", {"half.go": HALF})
 
-    tried = bench.try_moves(bench.list_targets(scratch, is_published=False))
+    with bench.add_variables({"GOPRIVATE": MODULE}):
+        tried = bench.try_moves(bench.list_targets(scratch, is_published=False))
 
     merged = bench.commit("lib", {})
     if is_tagged:
@@ -138,3 +139,17 @@ def test_module_in_a_subfolder_that_another_library_newly_requires_is_tried_and_
     bench.kit.release(bench.locate("lib"))
     bench.move_as_tried([*bench.list_targets("1.1.0"), replace(indirect, target="1.1.0")], tried)
     bench.test_with_link("base")
+
+
+@pytest.mark.long
+def test_trial_of_a_commit_asks_no_proxy_for_another_private_module(bench):
+    divide = MODULE.replace("/lib", "/divide")
+    needed = bench.commit("divide", {"go.mod": format_module(divide), "divide.go": DIVIDE})
+    bench.kit.run(bench.locate("divide"), "git", "tag", "v1.0.0", needed)
+    first = bench.commit("lib", {"go.mod": format_module(MODULE), "lib.go": DOUBLE})
+    code = HALF_BY_DIVIDE.replace("example.test/divide", divide)
+    with bench.add_variables({"GOPRIVATE": f"{MODULE},{divide}"}):
+        seed_app(bench, ".", MODULE, f"require {MODULE} {first}")
+        scratch = bench.commit("lib", {"go.mod": format_module(MODULE, f"require {divide} v1.0.0"), "lib.go": code})
+
+        bench.try_moves(bench.list_targets(scratch, is_published=False))

@@ -241,6 +241,8 @@ def test_guard_accepts_a_move_only_for_its_package_and_with_the_same_well_formed
             '4.1.0", "resolved": "https://registry.test/shared/-/shared-4.1.0',
         ),
         ("npm", "jest", "true"),
+        ("npm", '"shared": "^4.0.0"', '"shared": "^4.0.0", "unlocked": "*"'),
+        *(("npm", "^4.0.0", other) for other in ("else/shared", "npm:else@4", "https://elsewhere.test/a.tgz")),
         ("npm", "^1.1.0", "*"),
         ("npm", "^1.1.0", "file:../lib"),
         ("npm", "registry.test/lib/", "elsewhere.test/lib/"),
@@ -273,3 +275,14 @@ def test_guard_refuses_a_move_with_one_more_change(row, old, new):
     spoiled = {path: text.replace(old, new) for path, text in MOVES[row][1].items()}
     assert spoiled != MOVES[row][1]
     assert not is_accepted(row, spoiled)
+
+
+def test_exemption_of_another_young_release_is_shown_as_an_ordinary_package():
+    before, after = (
+        build_files({"pnpm-workspace.yaml": text}) for text in ("{}", "minimumReleaseAgeExclude: [a@1.0.0 || 2.0.0]")
+    )
+
+    changes = {(row.package, row.version, row.has_new_source) for row in list_package_changes(before, after)}
+
+    assert changes == {("a", "1.0.0", False), ("a", "2.0.0", False)}
+    assert get_toolchain("pnpm").moves_only_pins(before, after, ["lib"])

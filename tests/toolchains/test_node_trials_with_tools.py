@@ -8,7 +8,7 @@ import pytest
 
 from bot.runner.libraries.addresses import GitHost
 from bot.toolchains.package_changes import list_package_changes
-from bot.toolchains.table import get_toolchain
+from bot.toolchains.table import find_pins, get_toolchain
 from bot.toolchains.toolchain import LINKS_FOLDER, locate_build
 from tests.toolchains.kits.npm import HALF, NpmKit, format_manifest
 from tests.toolchains.kits.pnpm import PnpmKit
@@ -45,9 +45,7 @@ def drop_commit(bench, name):
         bench.kit.run(bench.locate(name), "git", *command.split())
 
 
-def run_trial(bench, targets):
-    """Move the pins, and test the result in another folder. Nothing of that stays, not even in a cache."""
-    tree = bench.check_out()
+def write_builds(bench, tree, targets):
     for target in targets:
         if not target.target:
             folder = bench.locate(target.sibling_name) / target.pin.folder
@@ -55,6 +53,12 @@ def run_trial(bench, targets):
             archive = tree / locate_build(target.pin.package) / "build.tgz"
             archive.parent.mkdir(parents=True)
             archive.write_bytes(pack_files("package", files))
+
+
+def run_trial(bench, targets):
+    """Move the pins, and test the result in another folder. Nothing of that stays, not even in a cache."""
+    tree = bench.check_out()
+    write_builds(bench, tree, targets)
     bench.run_moves(tree, targets, {})
     tree = tree.rename(tree.with_name("tested"))
     clear_caches(bench)
@@ -286,3 +290,37 @@ def test_pnpm_fetches_a_commit_that_github_lacks_with_git(bench):
 
     [package] = get_toolchain("pnpm").list_packages("pnpm-lock.yaml", tried.texts["pnpm-lock.yaml"])
     assert (package.version, package.source) == (commit, "git github.com/acme/lib")
+
+
+@pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
+@pytest.mark.parametrize("settings", ["", "packages: []", "minimumReleaseAgeExclude:\n  # ours\n  - a\npackages: []\n"])
+def test_library_brings_a_release_of_the_last_day(bench, settings):
+    files = {"pnpm-workspace.yaml": settings} if settings else {}
+    seed_app(bench, USES_HALF.format("lib"), files, dependencies={"lib": address("lib", bench.first_commit)})
+    publish(bench, "young", "1.0.0")
+    targets = bench.list_targets(commit_package(bench, "lib", HALF, dependencies={"young": "^1.0.0"}))
+
+    assert move_as_tried(bench, targets, run_trial(bench, targets)) == {"young@1.0.0"}
+
+
+@pytest.mark.parametrize("version", ["1.0.0", "1.1.0"])
+@pytest.mark.parametrize("has_lock", [True, False])
+def test_library_from_git_is_built_against_the_local_build_of_its_own_library(bench, has_lock, version):
+    bench.kit.environment["CI"] = "true"
+    middle = bench.locate("middle")
+    commit_package(bench, "middle", REEXPORT, dependencies={"lib": "^1.0.0"}, scripts={"prepare": "node build.js"})
+    if has_lock:
+        bench.kit.run(middle, *bench.kit.write_lock, "--ignore-scripts")
+    old = address("middle", bench.commit("middle", {"build.js": "", ".gitignore": "*.tgz\n"}))
+    files = {"pnpm-workspace.yaml": f"allowBuilds:\n  middle@{old}: true\n"}
+    seed_app(bench, USES_HALF.format("middle"), files, dependencies={"middle": old})
+    commit_package(bench, "lib", HALF, version)
+    bench.commit("middle", {"build.js": USES_HALF.format("lib")})
+    [build] = bench.list_targets("")
+    [pin] = find_pins(bench.read_files(middle), build.library)
+    write_builds(bench, middle, [build])
+
+    bench.run_moves(middle, [replace(build, pin=pin)], {}, commits_builds=True)
+
+    tried = run_trial(bench, [build, *bench.list_targets(bench.commit("middle", {}), "middle")])
+    assert "ecos-builds" not in str(tried.texts)

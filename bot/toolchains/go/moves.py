@@ -35,13 +35,9 @@ def plan_module_moves(request: MoveRequest) -> PinMove:
         commands.append(("go", "work" if has_workspace else "mod", "vendor"))
     # Go takes the lowest versions that fit, so only the checksums of a trial need to be kept.
     checksum_paths = {posixpath.normpath(f"{folder}/{CHECKSUM_FILE}") for folder in modules}
-    # Neither a proxy nor the checksum database knows a commit that GitHub lacks.
-    unpublished = [target.pin.package for target in targets if target.target and not target.is_published]
-    private = {file.resolve(module)[0] for file in modules.values() for module in unpublished}
     return PinMove(
         edits={path: text for path, text in request.tried_locks.items() if path in checksum_paths},
         commands=tuple(commands),
-        variables={"GOPRIVATE": ",".join(sorted(private))} if private else {},
         refusals=refusals,
     )
 

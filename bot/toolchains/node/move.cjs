@@ -26,6 +26,7 @@ function copyBuild(destination, { folder, version }) {
     fs.writeFileSync(manifestFile, JSON.stringify({ ...manifest, version }, null, 2));
     execFileSync("tar", ["-czf", "build.tgz", "package"], { cwd: scratch });
   }
+  fs.mkdirSync(path.dirname(destination), { recursive: true });
   fs.renameSync(archive, destination);
   fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -41,6 +41,7 @@ Targets = Mapping[str, MoveTarget]
 class MoveSteps:
     """The commands of a move so far, and the files that they read."""
 
+    name: str = "step"
     commands: list[Command] = field(default_factory=list)
     files: dict[str, str] = field(default_factory=dict)
 
@@ -50,15 +51,15 @@ class MoveSteps:
     def add_script(self, action: str, values: Mapping[str, object]) -> None:
         """Let ``move.cjs`` do ``action`` for each of ``values``, if there are any."""
         if values:
-            path = f"{_FOLDER}/step-{len(self.commands)}.json"
+            path = f"{_FOLDER}/{self.name}-{len(self.commands)}.json"
             self.files[_SCRIPT] = resources.files(__package__).joinpath("move.cjs").read_text("utf-8")
             self.files[path] = json.dumps(values)
             self.add_command("node", _SCRIPT, action, path)
 
-    def add_builds(self, targets: Targets) -> None:
+    def add_builds(self, targets: Targets, folder: str = _FOLDER) -> None:
         """Put each local build where ``format_build_specifier`` expects it."""
         builds = {
-            _locate_archive(name): {"folder": locate_build(name), "version": choose_version(target)}
+            _locate_archive(name, folder): {"folder": locate_build(name), "version": choose_version(target)}
             for name, target in targets.items()
             if not target.target
         }
@@ -68,12 +69,12 @@ class MoveSteps:
         return PinMove(edits=edits, commands=tuple(self.commands), files=self.files)
 
 
-def _locate_archive(package: str) -> str:
-    return f"{_FOLDER}/{posixpath.basename(locate_build(package))}.tgz"
+def _locate_archive(package: str, folder: str = _FOLDER) -> str:
+    return f"{folder}/{posixpath.basename(locate_build(package))}.tgz"
 
 
-def format_build_specifier(package: str) -> str:
-    return f"file:{_locate_archive(package)}"
+def format_build_specifier(package: str, folder: str = _FOLDER) -> str:
+    return f"file:{_locate_archive(package, folder)}"
 
 
 def read_own_manifest(target: MoveTarget) -> Table:

@@ -7,9 +7,10 @@ from functools import partial
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
 from bot.toolchains.node.checks import propose_node_commands
-from bot.toolchains.node.downloads import list_git_requirements, list_registries
+from bot.toolchains.node.committed_builds import is_built_from_git
+from bot.toolchains.node.downloads import DEFAULT_REGISTRY, list_git_requirements, list_registries
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
-from bot.toolchains.node.moves import describe_conflict
+from bot.toolchains.node.move_planning import plan_node_moves
 from bot.toolchains.node.npm_lock import (
     LOCK_FILES,
     find_lock_file,
@@ -61,6 +62,7 @@ class Npm(Toolchain):
     suite = NODE_SUITE
     manifests = (MANIFEST, *LOCK_FILES)
     lock_files = LOCK_FILES
+    default_source = DEFAULT_REGISTRY
     installed_folders = ("node_modules", ".npm")
 
     def is_used(self, files: ProjectFiles) -> bool:
@@ -115,14 +117,11 @@ class Npm(Toolchain):
         return link
 
     def plan_moves(self, request: MoveRequest) -> PinMove:
-        targets = {target.pin.package: target for target in request.targets}
-        refusals = {name: refusal for name in targets if (refusal := _refuse_override(request.files, name))}
-        targets = {name: target for name, target in targets.items() if name not in refusals}
-        conflict = describe_conflict(targets, _list_declared(request.files))
-        if conflict or not targets:
-            return PinMove(refusals=refusals, conflict=conflict)
-        options = tuple(list_move_options(self, request.setup))
-        return replace(plan_npm_move(request, targets, options), refusals=refusals)
+        plan = partial(plan_npm_move, setup_options=tuple(list_move_options(self, request.setup)))
+        return plan_node_moves(request, _list_declared(request.files), _refuse_override, plan)
+
+    def is_set_up_by_users(self, files: ProjectFiles) -> bool:
+        return is_built_from_git(files)
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         if path.endswith(LOCK_FILES):

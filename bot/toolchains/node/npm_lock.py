@@ -1,11 +1,18 @@
 """Reads ``package-lock.json``, and compares two versions of it."""
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
-from bot.toolchains.node.downloads import add_digest, format_specifier, identify_download, is_from_git, rename_package
+from bot.toolchains.node.downloads import (
+    DEFAULT_REGISTRY,
+    add_digest,
+    format_specifier,
+    identify_download,
+    is_from_git,
+    rename_package,
+)
 from bot.toolchains.node.package_json import NAME_PATTERN, SECTIONS, list_dependencies, moves_only_specifiers
-from bot.toolchains.node.specifiers import VERSION_PATTERN
+from bot.toolchains.node.specifiers import VERSION_PATTERN, is_range, parse_git_specifier
 from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys
 
@@ -85,17 +92,27 @@ def is_lock_complete(lock: Table, manifests: Mapping[str, Table]) -> bool:
 def _has_dependencies(location: str, entries: Mapping[str, Table]) -> bool:
     """Return whether all that the entry at ``location`` needs is locked, in a major version that it accepts."""
     entry = entries[location]
-    folders = location.split("/")
-    parents = ["/".join([*folders[:depth], "node_modules"]).lstrip("/") for depth in range(len(folders), -1, -1)]
     for name, specifier in list_dependencies(entry):
-        found = next((entries[path] for parent in parents if (path := f"{parent}/{name}") in entries), None)
+        found = _find_dependency(location, name, entries)
         if found is None:
-            is_bundled = name in as_list(entry.get("bundleDependencies"))
-            if not (is_bundled or as_table(entry, "peerDependenciesMeta", name).get("optional")):
+            if _needs_entry(entry, name):
                 return False
         elif name in as_table(entry, "peerDependencies") and _excludes_major(specifier, get_text(found, "version")):
             return False
     return True
+
+
+def _find_dependency(location: str, name: str, entries: Mapping[str, Table]) -> Table | None:
+    """Return the entry that the package at ``location`` gets for ``name``."""
+    folders = location.split("/")
+    paths = ("/".join([*folders[:depth], "node_modules", name]).lstrip("/") for depth in range(len(folders), -1, -1))
+    return next((entries[path] for path in paths if path in entries), None)
+
+
+def _needs_entry(dependent: Table, name: str) -> bool:
+    is_bundled = name in as_list(dependent.get("bundleDependencies"))
+    is_optional_peer = as_table(dependent, "peerDependenciesMeta", name).get("optional")
+    return not is_bundled and (name in as_table(dependent, "dependencies") or not is_optional_peer)
 
 
 def _excludes_major(specifier: str, version: str) -> bool:
@@ -148,13 +165,36 @@ def _select_links(entries: Mapping[str, Table]) -> dict[str, object]:
 
 def list_locked_packages(lock: Table) -> set[ResolvedPackage]:
     packages = set()
-    for location, entry in read_entries(lock).items():
+    entries = read_entries(lock)
+    for location, entry in entries.items():
         if get_installed_name(location) and not entry.get("link"):
             package = identify_entry(location, entry)
             # npm checks no hash of a commit, and only some of its versions write one.
             unchecked = ("integrity",) if is_from_git(package) else ()
             packages.add(add_digest(package, omit_keys(entry, (*_DESCRIPTIVE_KEYS, "resolved", *unchecked))))
+            # For the format 1, npm reads the dependencies from the registry.
+            if "packages" in lock:
+                packages.update(_iter_unlocked_dependencies(location, entries))
     return packages
+
+
+def _iter_unlocked_dependencies(location: str, entries: Mapping[str, Table]) -> Iterator[ResolvedPackage]:
+    """Yield what an entry asks for, but no entry has from that source. ``npm install`` would fetch it."""
+    for name, specifier in list_dependencies(entries[location]):
+        found = _find_dependency(location, name, entries)
+        if is_range(specifier):
+            if found is None and _needs_entry(entries[location], name):
+                yield ResolvedPackage(name, specifier, DEFAULT_REGISTRY)
+        elif not (found and _has_source(found, name, specifier)):
+            yield identify_download(name, "", specifier)
+
+
+def _has_source(entry: Table, name: str, specifier: str) -> bool:
+    """Return whether ``entry`` comes from the alias, repository, folder or address that ``specifier`` names."""
+    resolved = get_text(entry, "resolved")
+    if repository := parse_git_specifier(specifier):
+        return repository == parse_git_specifier(resolved)
+    return specifier == resolved or f"{specifier}@".startswith((f"npm:{entry.get('name', name)}@", "file:"))
 
 
 def identify_entry(location: str, entry: Table) -> ResolvedPackage:

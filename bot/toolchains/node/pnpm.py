@@ -7,9 +7,10 @@ from functools import partial
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
 from bot.toolchains.node.checks import propose_node_commands
-from bot.toolchains.node.downloads import format_specifier, list_git_requirements, list_registries
+from bot.toolchains.node.committed_builds import is_built_from_git
+from bot.toolchains.node.downloads import DEFAULT_REGISTRY, format_specifier, list_git_requirements, list_registries
 from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
-from bot.toolchains.node.moves import describe_conflict
+from bot.toolchains.node.move_planning import plan_node_moves
 from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
@@ -31,6 +32,7 @@ from bot.toolchains.node.pnpm_lock import (
 from bot.toolchains.node.pnpm_move import plan_pnpm_move
 from bot.toolchains.node.pnpm_settings import (
     SETTINGS_FILE,
+    list_young_releases,
     moves_only_in_settings,
     read_catalogs,
     read_overrides,
@@ -64,6 +66,7 @@ class Pnpm(Toolchain):
     suite = NODE_SUITE
     manifests = (MANIFEST, LOCK_FILE, SETTINGS_FILE)
     lock_files = (LOCK_FILE,)
+    default_source = DEFAULT_REGISTRY
     installed_folders = ("node_modules", ".pnpm-store")
 
     def is_used(self, files: ProjectFiles) -> bool:
@@ -114,21 +117,19 @@ class Pnpm(Toolchain):
         return link
 
     def plan_moves(self, request: MoveRequest) -> PinMove:
-        targets = {target.pin.package: target for target in request.targets}
-        refusals = {name: refusal for name in targets if (refusal := _refuse_override(request.files, name))}
-        targets = {name: target for name, target in targets.items() if name not in refusals}
-        conflict = describe_conflict(targets, _list_declared(request.files))
-        if conflict or not targets:
-            return PinMove(refusals=refusals, conflict=conflict)
-        options = tuple(list_move_options(self, request.setup))
-        return replace(plan_pnpm_move(request, targets, options), refusals=refusals)
+        plan = partial(plan_pnpm_move, setup_options=tuple(list_move_options(self, request.setup)))
+        return plan_node_moves(request, _list_declared(request.files), _refuse_override, plan)
+
+    def is_set_up_by_users(self, files: ProjectFiles) -> bool:
+        return is_built_from_git(files)
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         if path.endswith(LOCK_FILE):
             return list_locked_packages(parse_yaml(text))
         if path.endswith(SETTINGS_FILE):
-            catalogs = read_catalogs(parse_yaml(text)).values()
-            return list_git_requirements(pair for catalog in catalogs for pair in catalog.items())
+            settings = parse_yaml(text)
+            declared = (pair for catalog in read_catalogs(settings).values() for pair in catalog.items())
+            return list_git_requirements(declared) | list_young_releases(settings)
         return list_git_requirements(list_dependencies(parse_json(text)))
 
     def list_registries(self, files: ProjectFiles) -> set[str]:

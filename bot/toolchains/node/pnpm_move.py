@@ -30,6 +30,8 @@ from bot.toolchains.node.pnpm_lock import LOCK_FILE, list_locked_dependencies, u
 from bot.toolchains.node.pnpm_settings import (
     SETTINGS_FILE,
     add_overrides,
+    adopt_young_releases,
+    allow_local_builds,
     read_settings,
     resolve_catalogs,
     rewrite_allowed_builds,
@@ -62,7 +64,10 @@ def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Comman
     versions = map_versions(targets)
     releases = {name: version for name, version in versions.items() if targets[name].target}
     builds = {name: format_build_specifier(name) for name in versions if name not in releases}
+    exempted = adopt_young_releases(files, request.tried_locks.get(SETTINGS_FILE, ""))
+    files = apply_edits(files, exempted)
     steps = MoveSteps()
+    steps.add_script("write", exempted)
     if builds:
         overridden = _override_with_builds(files, members, targets)
         files = apply_edits(files, overridden)
@@ -133,14 +138,9 @@ def _name_versions(files: ProjectFiles, members: Iterable[str], versions: Mappin
 def _override_with_builds(files: ProjectFiles, members: Iterable[str], targets: Targets) -> dict[str, str]:
     """Return the texts with which pnpm takes a local build for each range that accepts its version."""
     versions = {name: version for name, version in map_versions(targets).items() if not targets[name].target}
-
-    def allow_build(key: str) -> str:
-        name, _ = split_key(key)
-        return f"{name}@{format_build_specifier(name)}" if name in versions else key
-
     # An override for one version applies neither to a tag nor to a catalog.
     edits = _name_versions(files, members, versions)
-    edits |= rewrite_allowed_builds(apply_edits(files, edits), allow_build)
+    edits |= allow_local_builds(apply_edits(files, edits), {name: format_build_specifier(name) for name in versions})
     edited = apply_edits(files, edits)
     overrides = {f"{name}@{version}": format_build_specifier(name) for name, version in versions.items()}
     # pnpm 12 cannot look up the range of a package from git, so it wants an override that names this package.

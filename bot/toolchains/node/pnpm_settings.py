@@ -5,9 +5,11 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 
 import yaml
 
-from bot.toolchains.node.allowed_builds import BUILD_SETTINGS, mask_allowed_versions
+from bot.toolchains.node.allowed_builds import BUILD_SETTINGS, mask_allowed_versions, split_key
+from bot.toolchains.node.downloads import DEFAULT_REGISTRY
 from bot.toolchains.node.package_json import (
     MANIFEST,
+    NAME_PATTERN,
     format_json,
     list_spans,
     moves_only_in_groups,
@@ -15,12 +17,13 @@ from bot.toolchains.node.package_json import (
     read_manifest,
 )
 from bot.toolchains.node.specifiers import VERSION_PATTERN
-from bot.toolchains.toolchain import ProjectFiles
-from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_documents, parse_yaml
+from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_keys, parse_documents, parse_yaml
 
 SETTINGS_FILE = "pnpm-workspace.yaml"
 _YOUNG_RELEASES_KEY = "minimumReleaseAgeExclude"
 """The setting in which pnpm 11 and later note a release of the last day. Without it, they refuse the lock file."""
+_YOUNG_RELEASES_PATTERN = re.compile(rf"^{_YOUNG_RELEASES_KEY}:[^\r\n]*(?:[\r\n]+[ #\]-][^\r\n]*)*", re.MULTILINE)
 
 
 def read_settings(files: ProjectFiles) -> Table:
@@ -76,6 +79,16 @@ def rewrite_allowed_builds(files: ProjectFiles, rewrite: Callable[[str], str]) -
         if name in BUILD_SETTINGS and value != manifest[span]:
             manifest = edits[MANIFEST] = manifest[: span.start] + value + manifest[span.stop :]
     return edits
+
+
+def allow_local_builds(files: ProjectFiles, specifiers: Mapping[str, str]) -> dict[str, str]:
+    """Return the texts in which the permissions of some packages hold for their ``specifiers``."""
+
+    def rewrite(key: str) -> str:
+        name, _ = split_key(key)
+        return f"{name}@{specifiers[name]}" if name in specifiers else key
+
+    return rewrite_allowed_builds(files, rewrite)
 
 
 def add_overrides(files: ProjectFiles, overrides: Mapping[str, str]) -> dict[str, str]:
@@ -141,7 +154,7 @@ def _read_nodes(node: yaml.Node | None) -> dict[str, yaml.Node]:
 
 
 def moves_only_in_settings(before: str, after: str, packages: Collection[str]) -> bool:
-    """Return whether two texts of ``pnpm-workspace.yaml`` differ only in versions of ``packages``."""
+    """Return whether two texts of the settings differ only in versions of ``packages``, and in young releases."""
     old = mask_allowed_versions(parse_yaml(before), packages)
     new = mask_allowed_versions(parse_yaml(after), packages)
     old_options, new_options = (omit_keys(as_table(each, "catalog"), ("entries",)) for each in (old, new))
@@ -149,18 +162,34 @@ def moves_only_in_settings(before: str, after: str, packages: Collection[str]) -
     return (
         len(parse_documents(before)) == len(parse_documents(after)) == 1
         and omit_keys(old, compared_below) == omit_keys(new, compared_below)
-        and _list_other_exemptions(old, packages) == _list_other_exemptions(new, packages)
+        and _list_other_exemptions(old) == _list_other_exemptions(new)
         and moves_only_in_section(old_options, new_options, packages)
         and moves_only_in_groups(read_catalogs(old), read_catalogs(new), packages)
     )
 
 
-def _list_other_exemptions(settings: Table, packages: Collection[str]) -> list[object]:
-    """Return the exemptions from the minimum age of releases, but for those of single versions of ``packages``."""
+def list_young_releases(settings: Table) -> set[ResolvedPackage]:
+    """List the single versions that are exempt from the minimum age of releases."""
+    return {release for entry in as_list(settings.get(_YOUNG_RELEASES_KEY)) for release in _read_exemption(entry)}
 
-    def is_of_packages(exemption: object) -> bool:
-        name, _, versions = str(exemption).rpartition("@")
-        return name in packages and all(map(VERSION_PATTERN.fullmatch, versions.split(" || ")))
 
+def _list_other_exemptions(settings: Table) -> list[object]:
     value = settings.get(_YOUNG_RELEASES_KEY, [])
-    return [entry for entry in value if not is_of_packages(entry)] if isinstance(value, list) else [value]
+    return [entry for entry in value if not _read_exemption(entry)] if isinstance(value, list) else [value]
+
+
+def _read_exemption(exemption: object) -> list[ResolvedPackage]:
+    name, listed = split_key(str(exemption))
+    versions = listed.split(" || ")
+    is_exact = NAME_PATTERN.fullmatch(name) and all(map(VERSION_PATTERN.fullmatch, versions))
+    return [ResolvedPackage(name, version, DEFAULT_REGISTRY) for version in versions] if is_exact else []
+
+
+def adopt_young_releases(files: ProjectFiles, tried: str) -> dict[str, str]:
+    """Return the new text of the settings by its path, if the ``tried`` ones exempt more releases."""
+    section = _YOUNG_RELEASES_PATTERN.search(tried)
+    if section is None or list_young_releases(parse_yaml(tried)) <= list_young_releases(read_settings(files)):
+        return {}
+    text, count = _YOUNG_RELEASES_PATTERN.subn(lambda _: section[0], files.texts.get(SETTINGS_FILE, ""))
+    line_end = "\r\n" if "\r\n" in text else "\n"
+    return {SETTINGS_FILE: text if count else line_end.join((text.rstrip(), section[0], "")).lstrip()}

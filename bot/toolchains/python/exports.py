@@ -35,7 +35,7 @@ _NAME_OPTIONS = (
 )
 _FILE_OPTIONS = ("-c", "--constraint", "--constraints")
 _IGNORED_FLAGS = ("--frozen", "--locked", "--offline", "--no-cache", "--no-progress", "--quiet", "-q")
-_INDEX_SOURCE = "package index"
+INDEX_SOURCE = "package index"
 """The source of a version in such a file, which does not say where its index is."""
 
 
@@ -125,7 +125,7 @@ def _split_export(text: str) -> tuple[set[ResolvedPackage], list[str]]:
             packages.add(describe_git_requirement(requirement))
         elif requirement and re.match(r"[\w.,\[\] -]+==\d", line) and (version := get_exact_version(requirement)):
             digest = build_digest(re.findall(r"--hash[= ](\S+)", code))
-            packages.add(ResolvedPackage(requirement.name, version, _INDEX_SOURCE, digest))
+            packages.add(ResolvedPackage(requirement.name, version, INDEX_SOURCE, digest))
         elif code.strip():
             other_lines.append(line)
     return packages, other_lines

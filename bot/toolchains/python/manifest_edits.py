@@ -58,8 +58,9 @@ def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
         parent[key] = tomlkit.string(value, literal=model.as_string().startswith("'"))
     edited = _restore_order(text, unedited, mark + tomlkit.dumps(document))
     for commit in filter(is_commit_id, wanted):
-        # tomlkit cannot rename a key in its place.
+        # tomlkit cannot rename a key in its place, and omits the spaces around a new one in an inline table.
         edited = re.sub(rf"""\b(?:tag|branch)(?=["']?[ \t]*=[ \t]*["']{commit})""", "rev", edited)
+        edited = re.sub(rf"""(\{{([ \t]*)[^{{}}\n]*,) ?(rev = ["']{commit}["'])\}}""", r"\1 \3\2}", edited)
     has_only_crlf = 0 < text.count("\r\n") == text.count("\n")
     return re.sub(r"\r?\n", "\r\n", edited) if has_only_crlf else edited
 

@@ -20,6 +20,7 @@ from bot.toolchains.python.checks import (
     list_test_packages,
 )
 from bot.toolchains.python.exports import (
+    INDEX_SOURCE,
     changes_only_required_packages,
     list_exports,
     list_required_packages,
@@ -80,6 +81,7 @@ class Pip(Toolchain):
     name = "pip"
     suite = PYTHON_SUITE
     manifests = (*("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"), *PYTEST_SETTINGS_FILES)
+    default_source = INDEX_SOURCE
     installed_folders = (".venv", "site-packages")
     # Windows has a `python` that only advertises its store, and Debian's lacks ensurepip at first.
     probes = dict.fromkeys(_PYTHON_PROGRAMS, ("-I", "-m", "ensurepip", "--version"))

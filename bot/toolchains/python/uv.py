@@ -8,11 +8,9 @@ from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.checks import list_linters, list_python_checks, list_test_packages
-from bot.toolchains.python.exports import changes_only_required_packages, list_required_packages
+from bot.toolchains.python.exports import INDEX_SOURCE, changes_only_required_packages, list_required_packages
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
-from bot.toolchains.python.moves import (
-    GIT_VARIABLES,
-)
+from bot.toolchains.python.moves import GIT_VARIABLES
 from bot.toolchains.python.pins import (
     find_released_packages,
     find_requirement_pins,
@@ -50,6 +48,7 @@ class Uv(Toolchain):
     suite = PYTHON_SUITE
     manifests = ("pyproject.toml", "uv.lock", "uv.toml", "*requirements*.txt", "*constraints*.txt")
     lock_files = ("uv.lock",)
+    default_source = INDEX_SOURCE
     installed_folders = (".venv",)
 
     def is_used(self, files: ProjectFiles) -> bool:

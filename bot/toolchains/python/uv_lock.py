@@ -19,7 +19,8 @@ from bot.toolchains.unchecked import Table, as_list, as_table, get_text, omit_ke
 
 _RESOLUTION_KEYS = (
     *("revision", "requires-python", "resolution-markers", "supported-markers", "required-markers", "conflicts"),
-    *("options", "members", "requirements", "dependency-groups", "default-groups", "constraints", "overrides"),
+    *("members", "requirements", "dependency-groups", "default-groups", "constraints", "overrides"),
+    *("exclude-newer", "exclude-newer-span", "exclude-newer-package"),
 )
 """The settings that only say how the packages were chosen. None of them can bring in other code."""
 
@@ -66,10 +67,19 @@ class LockedPackage:
         source = describe_source(self.source, get_text(as_table(self.entry, "source"), "subdirectory"))
         if self.source_kind != "registry":
             source = f"{self.source_kind} {source}"
-        if hosts := {*map(_get_host, filter(None, hashes))} - {_get_host(self.source)}:
-            source += f" (files: {', '.join(sorted(hosts))})"
+        if places := {
+            _describe_place(address) for address in hashes if address and not self._is_beside_source(address)
+        }:
+            source += f" (files: {', '.join(sorted(places))})"
         digest = build_digest([f"{address} {value}" for address, value in hashes.items()])
         return ResolvedPackage(self.name, self.version, source, digest)
+
+    def _is_beside_source(self, address: str) -> bool:
+        """Return whether an archive is in the folder that has its index. One host may serve many owners."""
+        folder = re.match(r"\w+://.+/", describe_source(self.source))
+        if folder:
+            return describe_source(address).startswith(folder[0])
+        return _describe_place(address) == _describe_place(self.source)
 
     def list_dependencies(self) -> list[Table]:
         """Return its dependencies, with those of its extras and groups."""
@@ -124,7 +134,8 @@ def changes_only_locked_packages(before: str, after: str) -> bool:
 
 
 def _select_settings(lock: Table) -> list[Table]:
-    tables = (omit_keys(lock, ("package", "manifest")), as_table(lock, "manifest"))
+    groups = ("manifest", "options")
+    tables = (omit_keys(lock, ("package", *groups)), *(as_table(lock, group) for group in groups))
     return [omit_keys(table, _RESOLUTION_KEYS) for table in tables]
 
 
@@ -165,7 +176,7 @@ def _is_archive_of(address: str, package: LockedPackage) -> bool:
         match is not None
         and normalize_name(match[1]) == package.name
         and parse_version(match[2]) == parse_version(package.version)
-        and not re.search(r"[?#\\]|\.\./", unquote(address))
+        and not re.search(r"[?#\\\t\r\n]|\.\./", unquote(address))
     )
 
 
@@ -173,7 +184,7 @@ def _get_file_name(address: str) -> str:
     return unquote(address.rpartition("/")[2])
 
 
-def _get_host(address: str) -> str:
-    """Return the scheme and host of ``address``, or the folder of an absolute path, or "." for another path."""
-    match = re.match(r"\w+://[^/]+|(?:\w+:|/).*(?=/)", describe_source(address))
+def _describe_place(address: str) -> str:
+    """Return the host of ``address`` or its repository on GitHub, the folder of an absolute path, or else "."."""
+    match = re.match(r"https://github\.com/[^/]+/[^/]+|\w+://[^/]+|(?:\w+:|/).*(?=/)", describe_source(address))
     return match[0] if match else "."

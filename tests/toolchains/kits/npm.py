@@ -33,8 +33,8 @@ class NodeRegistry(StaticServer):
         download = {"tarball": self.url + path, "integrity": f"sha512-{digest}"}
         index = json.loads(self.bodies.get(f"/{name}", '{"versions": {}, "time": {}}'))
         index["versions"][version] = manifest | {"dist": download}
-        # pnpm treats a release of the last day differently. Only the library's later ones are that new.
-        is_new = name == "lib" and version >= "1.1.0"
+        # pnpm treats a release of the last day differently. Only these are that new.
+        is_new = name == "young" or (name == "lib" and version >= "1.1.0")
         published = datetime.now(UTC) if is_new else datetime(2020, 1, 1, tzinfo=UTC)
         index["time"][version] = index["time"]["modified"] = published.isoformat()
         index |= {"name": name, "dist-tags": {"latest": version}}
