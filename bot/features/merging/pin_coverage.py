@@ -14,9 +14,6 @@ from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
 from bot.vocabulary import PinKind
 
-_COMMIT_PATTERN = re.compile("[0-9a-f]{12,64}")
-"""Matches a commit as a lock file names it. Go writes 12 digits."""
-
 
 def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Hold | None:
     """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure.
@@ -52,11 +49,11 @@ def list_unshown_changes(changes: Collection[PackageChange], pinned: PinnedPull)
     pins = {pin.package: pin for pin in pinned.pins}
 
     def is_library_version(change: PackageChange) -> bool:
-        if change.package not in pins:
+        if (pin := pins.get(change.package)) is None:
             return False
         if change.has_new_source and replace(change, version="", digest="") not in shown:
             return False
-        return change.is_removed or _adds_commit(change) or _is_announced_release(change, pins[change.package], changes)
+        return change.is_removed or _adds_commit(change, pin) or _is_announced_release(change, pin, changes)
 
     return [change for change in changes if not (change in shown or is_library_version(change))]
 
@@ -67,7 +64,7 @@ async def are_changes_covered(changes: Collection[PackageChange], pinned: Pinned
     if list_unshown_changes(changes, pinned):
         return False
     for pin in pinned.pins:
-        commits = {change.version for change in changes if change.package == pin.package and _adds_commit(change)}
+        commits = {change.version for change in changes if change.package == pin.package and _adds_commit(change, pin)}
         for commit in sorted(commits):
             if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
                 return False
@@ -97,8 +94,10 @@ def _is_announced_release(added: PackageChange, pin: LibraryPin, changes: Iterab
     return len(releases) <= 1 or added.version in old or releases[0] != added.version
 
 
-def _adds_commit(change: PackageChange) -> bool:
-    return not change.is_removed and _COMMIT_PATTERN.fullmatch(change.version) is not None
+def _adds_commit(change: PackageChange, pin: LibraryPin) -> bool:
+    # Go writes 12 digits. For other tools, these could be the name of a branch.
+    pattern = "[0-9a-f]{12,64}" if pin.toolchain == "go" else "[0-9a-f]{40,64}"
+    return not change.is_removed and re.fullmatch(pattern, change.version) is not None
 
 
 async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPull, state: State, send: Send) -> bool:

@@ -64,6 +64,7 @@ class MergeCause(StrEnum):
     """The test could not run, which is a wait. With a ``gap`` it could not compare, which is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
+    # A group gives out no trial while it has an older member, so none has to read the next two.
     PINS_FAILED = "pins-failed"
     """The trial of its pins has failed."""
     PINS_CHANGED = "pins-changed"

@@ -32,6 +32,7 @@ CHANGES = {
     "library's commit": (LIBRARY, True),
     "library's old tag": (replace(LIBRARY, version="v1", is_removed=True), True),
     "library's branch": (replace(LIBRARY, version="work"), False),
+    "branch that looks like a commit": (replace(LIBRARY, version=MERGE[:12]), False),
     "library's fork": (replace(LIBRARY, source="fork", has_new_source=True), False),
     "library's shown source": (replace(LIBRARY, source="renamed", has_new_source=True), True),
     "library's release": (PackageChange("other", "1.1", "registry"), True),

@@ -72,7 +72,7 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
     assert source.is_warning
     assert "`leftpad` `3.0` (new), `zip` `1` (same version, other files), `a0` `1.0` → `2.0`" in packages.words
     assert "and 2 more" in packages.words
-    assert "will stop at its commit" in review.words
+    assert "may stop at its commit" in review.words
     show_review(to_plain(describe_review(APP, desk.audience, Language.ENGLISH, LiveFacts())))
     printed = capsys.readouterr().out
     assert "a9 1.0 → 2.0" in printed

@@ -64,6 +64,7 @@ MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_runni
 
 
 STRINGS = {
+    "OldPinsMoved.packages": "names from manifests",
     "AgentRegistered.name": "chosen by the operator",
     "ConsentChanged.name": "that of a registered agent",
     "ConsentNoted.name": "that of a registered agent",

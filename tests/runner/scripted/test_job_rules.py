@@ -8,17 +8,23 @@ import pytest
 from bot.features.runs.drop_arguments import RevertJob
 from bot.features.runs.merge_test_arguments import MergeTestJob, PullHead
 from bot.features.runs.pin_arguments import PinJob, PinJobLibrary
+from bot.record.pins import PinTrial
 from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PathProblem
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.jobs.kinds import merge_test, pin, revert
-from bot.runner.jobs.pins.moving import PinMover
 from bot.runner.jobs.pull_head import fetch_pull_head
+from bot.runner.libraries.stand_ins import PinnedSibling
+from bot.runner.pins import trial
+from bot.runner.pins.combination import Combination, CombinationBuilder
+from bot.runner.pins.merged_libraries import OutdatedPin
+from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
 from bot.runner.testing.baselines import prepare_base
 from bot.text.issue_commits import BranchCommit
+from bot.toolchains.toolchain import Pin
 from bot.vocabulary import PinKind, PinStage
-from tests.runner.scripted.repository import HEAD, LIBRARY, returning
+from tests.runner.scripted.repository import HEAD, returning
 
 pytestmark = pytest.mark.anyio
 PULL = {"pull_request": "acme/api#2", "repository": "acme/api", "number": 2, "profile": "coder"}
@@ -128,6 +134,52 @@ async def test_merge_passes_only_without_a_new_failure(session, repository, monk
     assert report.has_stand_ins == ("heads" in order)
 
 
+@pytest.mark.parametrize(
+    ("runs", "scene", "outcome", "do_old_pins_pass"),
+    [
+        ({}, {}, "passed", None),
+        ({"moved": "+a -b"}, {}, "failed", None),
+        ({"moved": "no set-up"}, {}, "failed", None),
+        ({"moved": "+a -b", "base": "+a -b"}, {}, "failed", None),
+        (dict.fromkeys(("moved", "base", "work"), "+a -b"), {}, "passed", None),
+        ({}, {"has_conflict": True}, "failed", None),
+        ({}, {"failure": PinCommandFailed("lock", "No solution")}, "failed", None),
+        ({}, {"failure": PinCommandFailed("lock", "No solution"), "repository": "acme/core"}, "fault", None),
+        ({}, {"failure": PinCommandFailed("lock", "Connection refused")}, "fault", None),
+        ({}, {"failure": PinCommandFailed("lock", is_timed_out=True)}, "fault", None),
+        ({}, {"needs_release": True}, "passed", True),
+        ({"kept": "+a -b"}, {"needs_release": True}, "passed", False),
+        ({"moved": "+a -b"}, {"needs_release": True}, "failed", None),
+        ({"moved": "+a -b"}, {"needs_release": True, "keeps_pins": True}, "passed", True),
+    ],
+)
+async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
+    session, repository, monkeypatch, *, runs, scene, outcome, do_old_pins_pass
+):
+    async def build(builder, _):
+        builder.current_repository = scene.get("repository", "acme/api")
+        builder.needs_release = scene.get("needs_release", False)
+        if "failure" in scene:
+            raise scene["failure"]
+        surroundings = await repository.gather_surroundings(None, "", None, "", ())
+        return Combination((), (), MovedPins("kept" if builder.keeps_unreleased else "moved", surroundings))
+
+    async def try_merge(workspaces, base, commits):
+        return None if scene.get("has_conflict") else commits[0]
+
+    monkeypatch.setattr(CombinationBuilder, "build", build)
+    monkeypatch.setattr(trial, "try_merge", try_merge)
+    monkeypatch.setattr(trial, "describe_trial", returning(PinTrial()))
+    monkeypatch.setattr(trial, "build_lock_patch", returning(""))
+    repository.runs = runs
+    repository.add_library()
+
+    report = await run_merge_test(session, monkeypatch, has_unmoved_pins=True, keeps_pins="keeps_pins" in scene)
+
+    expected = PinTrial(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
+    assert (report.outcome, report.trial, session.pushes) == (outcome, None if outcome == "fault" else expected, [])
+
+
 async def test_remembered_failure_of_the_base_excuses_no_merge(session, repository, monkeypatch, tmp_path):
     repository.runs = {"base": "+a -b"}
     await (await prepare_base(repository.parts, HEAD.base, tmp_path / "log")).run(not_before=0)
@@ -220,55 +272,47 @@ NEEDS_NEW_PIN = {"head": "+a -b", "head linked": "+a +b"}
 @pytest.mark.parametrize(
     ("runs", "scene", "reported", "pushes"),
     [
-        ({}, {}, "head", []),
-        ({}, {"is_pin_merged": False}, "built v1", ["v1"]),
+        ({}, {}, "built v1", ["v1"]),
+        ({}, {"is_outdated": False}, "head", []),
+        ({}, {"targets": []}, "release", []),
+        ({}, {"targets": [], "accepts_old_pins": True}, "head keeps core", []),
+        ({}, {"can_move": False}, "fault", []),
+        ({}, {"can_move": False, "accepts_old_pins": True}, "head keeps core", []),
+        (NEEDS_NEW_PIN, {"targets": [], "accepts_old_pins": True}, "release", []),
         (NEEDS_NEW_PIN, {}, "built v1", ["v1"]),
         (NEEDS_NEW_PIN, {"takes_reports": False}, "built v1", []),
         (NEEDS_NEW_PIN, {"targets": []}, "release", []),
         (NEEDS_NEW_PIN | {"v1": "+a -b"}, {}, "built v2", ["v2"]),
         (NEEDS_NEW_PIN | {"v1": "+a -b", "v2": "+a -b"}, {}, "fails", []),
         (NEEDS_NEW_PIN | {"v1": "+a -b", "base": "+a -b"}, {}, "built v2", ["v2"]),
-        ({"head": "+a -b"}, {}, "fails", []),
+        ({"head": "+a -b"}, {"targets": []}, "fails", []),
         # Tests that pass nowhere in a fresh checkout are waived only for work that was published like that.
         (dict.fromkeys(("head", "base", "v1"), "!"), {"only_in_workspace": True}, "built v1", ["v1"]),
         (dict.fromkeys(("head", "base", "v1", "v2"), "!"), {"tested_commit": "head"}, "fault", []),
         (dict.fromkeys(("head", "v1", "v2"), "!"), {"only_in_workspace": True}, "fails", []),
     ],
 )
-async def test_pin_is_pushed_only_if_it_is_needed_passes_and_is_known_to_the_bot(
+async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
     session, repository, monkeypatch, *, runs, scene, reported, pushes
 ):
-    async def note_result(result, *_, **__):
-        session.reports.append(getattr(result, "commit", result))
+    async def note_result(result, moved=(), kept=(), *_, **__):
+        session.reports.append(" keeps ".join([getattr(result, "commit", result), *(row.package for row in kept)]))
         return scene.get("takes_reports", True)
 
-    async def move_pins(_, targets):
-        return targets[0][1], []
+    async def move_pins(_, goals):
+        can_move = goals and scene.get("can_move", True)
+        return MovedPins(goals[0].target, None, goals) if can_move else MovedPins("head", None, unmovable=goals)
 
-    library = SimpleNamespace(
-        id=2,
-        remote=LIBRARY,
-        library=None,
-        pin=SimpleNamespace(kind=PinKind.COMMIT, current="old", toolchain="python"),
-        history=SimpleNamespace(
-            merged_commit="merged", tags={}, is_on_default_branch=returning(scene.get("is_pin_merged", True))
-        ),
-        is_pin_outdated=returning(value=True),
-        list_targets=returning(scene.get("targets", ["v1", "v2"])),
-    )
-    reporter = SimpleNamespace(
-        report_pass=note_result,
-        report_unchanged_pass=note_result,
-        report_obstacle=note_result,
-        announce_push=lambda *_: None,
-    )
-    monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
-    monkeypatch.setattr(pin, "read_project_files", returning(None))
-    monkeypatch.setattr(pin, "find_pin", lambda *_: None)
-    monkeypatch.setattr(pin._PinJobRun, "_fetch_libraries", returning([library]))
-    monkeypatch.setattr(PinMover, "move_pins", move_pins)
     repository.runs = runs
     repository.add_library()
+    pinned = PinnedSibling(repository.siblings[0], None, Pin("uv", "core", PinKind.RELEASE, "old"))
+    outdated = OutdatedPin(pinned, SimpleNamespace(tags={}), scene.get("targets", ["v1", "v2"]))
+    reporter = SimpleNamespace(report_pass=note_result, report_obstacle=note_result, announce_push=lambda *_: None)
+    monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
+    monkeypatch.setattr(pin, "fetch_outdated_pins", returning([outdated] * scene.get("is_outdated", True)))
+    monkeypatch.setattr(pin, "gather_for_goals", returning(None))
+    monkeypatch.setattr(pin, "find_stale_files", returning(()))
+    monkeypatch.setattr(PinMover, "move_pins", move_pins)
     repository.configure(siblings=("acme/core",))
     job = PinJob(
         **PULL,
@@ -281,6 +325,7 @@ async def test_pin_is_pushed_only_if_it_is_needed_passes_and_is_known_to_the_bot
         only_in_workspace=scene.get("only_in_workspace", False),
         finished_commits=(),
         is_awaited=False,
+        accepts_old_pins=scene.get("accepts_old_pins", False),
     )
 
     await session.run(pin, job)

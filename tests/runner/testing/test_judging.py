@@ -8,6 +8,8 @@ from types import SimpleNamespace
 import pytest
 
 from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths
+from bot.runner.libraries.private import GitDependencies
+from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.testing import judging
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
@@ -15,6 +17,7 @@ from bot.runner.testing.memory import RememberedRun
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.toolchain import ProjectFiles
 from tests.runner.testing.harness import FAILED_SET_UP, build_run
 
 
@@ -94,8 +97,9 @@ def prepare_test(folder, commit="work", base="base", sibling="tip", **profile):
     workspaces = SimpleNamespace(get_clone=lambda _: clone)
     parts = SimpleNamespace(profile=AgentLaunchProfile("coder", **profile), workspaces=workspaces)
     target = SimpleNamespace(commit=commit, base=SimpleNamespace(commit=base, repository="acme/api", remote=None))
-    siblings = [SimpleNamespace(id=2, commit=sibling, stands_in_for=None)]
-    return CommitTester(parts, None, folder / "log"), target, SimpleNamespace(list_sibling_commits=lambda: siblings)
+    siblings = [SimpleNamespace(name="core", remote=SimpleNamespace(id=2), commit=sibling, pull_numbers=())]
+    surroundings = Surroundings(ProjectFiles(), siblings, (), GitDependencies(host=None))
+    return CommitTester(parts, None, folder / "log"), target, surroundings
 
 
 @pytest.mark.anyio
