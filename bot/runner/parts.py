@@ -138,7 +138,7 @@ class RunnerParts:
             was_edited=saved.is_outdated(job.text_digest),
             siblings=siblings,
             undone_edits=undone_edits,
-            has_changed_dependency="dependency-changed" in job.needs_repair,
+            has_changed_dependency="dependency-changed" in job.needs_repair and not job.tries_pins,
             dropped=job.dropped,
             earlier_decisions=self.get_agent_summary(job).read_report(job.turn).decisions,
             language=Language(job.language),

@@ -143,7 +143,7 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
     if pull.has_conflict:
         yield "  It has a conflict with its base."
     if pull.needs_retest:
-        yield "  It is to be tested again, since what it builds on has changed."
+        yield "  It is to be tested again, since what it builds on has changed or its moved pins have failed."
     for issue in pull.issues:
         yield from _describe_issue(issue)
     yield from _describe_later_tests(pull)

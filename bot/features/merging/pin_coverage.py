@@ -4,15 +4,15 @@ import re
 from collections.abc import Collection, Iterable
 
 from bot.features.merging.candidate import Hold
-from bot.features.merging.remote_repository import find_remote_repository
+from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.frozen import replace
 from bot.github.pulls import Send
 from bot.record.pins import PackageChange, PinFate, PinTrial
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import find_last_result_with_stand_ins
 from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
-from bot.vocabulary import PinKind
+from bot.vocabulary import IssueId, PinKind, RepoId
 
 
 def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Hold | None:
@@ -108,11 +108,17 @@ async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPu
     tip = await remote.fetch_branch_tip((await remote.fetch_merge_settings()).default_branch)
     if not (tip and (await remote.fetch_merge_base(tip, commit)).startswith(commit)):
         return False
-    stand_ins = list_stand_ins(pinned.pull, pinned.head, state)
-    numbers = {pull.number for stand_in in stand_ins for pull in stand_in.pulls if pull.repo == pin.repo}
-    merges = []
-    for number in sorted(numbers):
-        pull = await remote.fetch_pull(number)
-        if pull and pull.merged_at and pull.merge_commit_sha and not pull.is_for_side_branch:
-            merges.append(pull.merge_commit_sha)
+    merges = await fetch_needed_merges(pinned.pull, pin.repo, state, remote)
     return bool(merges) and [await remote.fetch_merge_base(commit, merge) for merge in merges] == merges
+
+
+async def fetch_needed_merges(pull: IssueId, library: RepoId, state: State, remote: RemoteRepository) -> list[str]:
+    """Fetch the commits with which the work that last stood in for ``pull`` was merged into ``library``."""
+    result = find_last_result_with_stand_ins(pull, state)
+    stand_ins = result.stand_ins if result else ()
+    merges = []
+    for number in sorted({needed.number for used in stand_ins for needed in used.pulls if needed.repo == library}):
+        merged = await remote.fetch_pull(number)
+        if merged and merged.merged_at and merged.merge_commit_sha and not merged.is_for_side_branch:
+            merges.append(merged.merge_commit_sha)
+    return merges

@@ -122,7 +122,7 @@ def _warn_of_stuck_pins(server: GitServer, owner: str, files_by_name: Mapping[st
             source = "its folder" if pin.toolchain == "go" else "its git address"
             yield (
                 f"Warning: {user.name} takes {library.name} from a registry, where this practice cannot release it. "
-                f"Work that needs new code of {library.name} will not be merged. Take it from {source}, commit, "
+                f"Without a release, its pin of {library.name} cannot move. Take it from {source}, commit, "
                 "and start again: see docs/try.md#if-one-clone-depends-on-another"
             )
         elif pin.current and pin.current not in store.commits:

@@ -212,7 +212,9 @@ class JobBoard:
         self.remove_lease(lease)
         last_tries = self._get_last_tries(lease.taker)
         last = last_tries.get(lease.job.key)
-        if last is None or last.version != lease.job.version:
+        # A long wait with a fixed pause, as for a release, must not delay the try after a first failure.
+        is_only_waiting = lease.job.pause is not None and not has_fault
+        if last is None or last.version != lease.job.version or is_only_waiting:
             last_tries[lease.job.key] = _LastTry(lease.job.version, 0, int(has_fault), now)
         else:
             faults = last.faults + 1 if has_fault else 0

@@ -103,6 +103,8 @@ class AttemptExecutor:
         The caller must then end the claim.
         """
         why = " and ".join(words for reason, words in _WORDS_BY_REPAIR.items() if reason in self.job.needs_repair)
+        if self.job.tries_pins:
+            why = "it fails once its pins have moved"
         self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed", detail=why))
         work_task = asyncio.create_task(self._run_with_issue_lock())
         renewal_task = asyncio.create_task(self.claim.renew_forever())

@@ -139,6 +139,10 @@ def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> Commit
     own_result = find_commit_result(pull, head, state)
     if own_result is not None and is_pinning_finished(pull, own_result, state):
         return None
+    return find_last_result_with_stand_ins(pull, state)
+
+
+def find_last_result_with_stand_ins(pull: IssueId, state: State) -> CommitResult | None:
     newest_first = reversed(get_pull_tests(pull, state).results)
     return next((result for result in newest_first if result.stand_ins), None)
 
@@ -152,8 +156,9 @@ def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[UsedStandIn,
 def list_unmoved_pins(pull: IssueId, head: str, state: State) -> tuple[LibraryPin, ...]:
     """List the pins that a new request to merge ``head`` is about, also those that the running one has kept."""
     own_result = find_commit_result(pull, head, state)
-    has_kept_pins = own_result is not None and own_result.kept_pins
-    return tuple(stand_in.pin for stand_in in list_stand_ins(pull, "" if has_kept_pins else head, state))
+    has_moved_all = own_result is not None and not (own_result.stand_ins or own_result.kept_pins)
+    result = None if has_moved_all else find_last_result_with_stand_ins(pull, state)
+    return tuple(stand_in.pin for stand_in in result.stand_ins) if result else ()
 
 
 def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:

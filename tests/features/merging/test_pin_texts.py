@@ -28,7 +28,12 @@ from tests.features.merging.pins_harness import NEW_SOURCE, make_trial, make_upg
 FATES = {
     "commit": (make_trial("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that moves this pin to the merged"),
     "branch": (make_trial("follows"), {}, "no file changes"),
-    "kept": (make_trial(old_pins_pass=True), {}, "app keeps the old lib. To wait for the new version, merge with"),
+    "kept": (
+        make_trial(old_pins_pass=True),
+        {},
+        "app keeps the old lib. The tests pass with that, but untested code that needs the new one will fail. "
+        "To wait for the new version, merge with",
+    ),
     "release": (make_trial(old_pins_pass=False), {}, "fail with the old pins. The merge will wait until you release"),
     "named": (make_trial(old_pins_pass=True), {"release": "2.0"}, "moves this pin to `2.0`"),
     "unmovable": (make_trial("unmovable", old_pins_pass=True), {}, "cannot move this pin, so it stays"),

@@ -91,6 +91,7 @@ def test_job_that_is_not_ready_goes_only_to_a_runner_that_ends_or_has_asked_for_
         ([JOB], build_job(version="new"), ADA, 0, True),
         ([JOB], build_job(version="new", is_retry=True), ADA, 0, False),
         ([JOB, JOB], build_job(pause=7), ADA, 7, True),
+        ([build_job(pause=7)] * 9, build_job(is_retry=True), ADA, MIN_PAUSE, True),
     ],
 )
 def test_runner_pauses_longer_after_each_try_of_the_same_job(tries, job, taker, elapsed, is_turn):

@@ -3,6 +3,7 @@
 import pytest
 
 from bot.lab.runs.scripts import Step
+from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit
 
@@ -74,6 +75,23 @@ async def test_pin_that_the_profile_keeps_is_named_first_and_stays_unless_the_pe
     assert "web keeps the old api" in listed.pulls[1].pins
     assert plan.is_merged(APP_PULL) is not waits
     assert ("move its pin" if waits else "still has the old") in await plan.run_command("brief")
+
+
+@pytest.mark.long
+async def test_reminder_of_a_kept_pin_ends_only_with_a_commit_that_has_the_merged_work(plan):
+    before_merge = await plan.push("api", {"README.md": "A library.\n"})
+    plan.machine.configure(pin=())
+    plan.lab.scripts.set(APP_ISSUE, Step(write=UNTESTED_USE))
+    await plan.run_once()
+    await merge(plan)
+
+    for commit, reminds in ((before_merge, True), (plan.run_git("api", "rev-parse", "main"), False)):
+        checkout = await plan.clone("web")
+        run_git_command(checkout, *MOVE.format(commit=commit).split()[1:])
+        commit_files(checkout, {})
+        await plan.lab.push_as_person("web", checkout, "HEAD:main")
+        await plan.skip_minutes(16)
+        assert ("still has the old" in await plan.run_command("brief")) is reminds
 
 
 @pytest.mark.long

@@ -1,9 +1,9 @@
-"""Reads the manifests and lock files of a default branch from GitHub."""
+"""Reads the manifests and lock files of a default branch from GitHub, and the pins in them."""
 
 from bot.features.merging.remote_repository import RemoteRepository
+from bot.record.pins import KeptPin
 from bot.toolchains.encoding import decode_manifest
-from bot.toolchains.table import is_manifest
-from bot.toolchains.toolchain import ProjectFiles
+from bot.toolchains.toolchain import Library, ProjectFiles
 
 MAX_MANIFESTS = 50
 """The most files that are read in a repository, those nearest to its root first."""
@@ -19,6 +19,8 @@ class ManifestReader:
 
     async def fetch_files(self, remote: RemoteRepository) -> ProjectFiles | None:
         """Return the files of the default branch, or ``None`` if GitHub does not show them. Raises Outage."""
+        from bot.toolchains.table import is_manifest  # noqa: PLC0415 it loads all toolchains
+
         entries = await remote.fetch_tree_entries("HEAD")
         if entries is None:
             return None
@@ -37,3 +39,19 @@ class ManifestReader:
             submodules={entry.path: entry.sha for entry in entries if entry.is_submodule},
             paths={entry.path for entry in entries if entry.is_regular_file},
         )
+
+
+def list_new_versions(kept: KeptPin, files: ProjectFiles, library: Library) -> list[str] | None:
+    """List what ``files`` pin in place of ``kept``: nothing if the package is gone, ``None`` if the pin has stayed."""
+    from bot.toolchains.table import find_pins  # noqa: PLC0415 it loads all toolchains
+
+    versions = {pin.current or pin.ref for pin in find_pins(files, library) if pin.package == kept.package}
+    if versions:
+        return sorted(versions) if versions.isdisjoint(("", kept.current)) else None
+    # A malformed file has no pins either.
+    name = _normalize_names(kept.package)
+    return None if any(name in _normalize_names(text) for text in files.texts.values()) else []
+
+
+def _normalize_names(text: str) -> str:
+    return text.lower().replace("_", "-").replace(".", "-")

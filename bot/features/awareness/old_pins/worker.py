@@ -1,13 +1,16 @@
 """Watches the default branches that have old pins. Without any, it sends no request."""
 
+import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
+from itertools import product
 
 from bot.errors import Outage
 from bot.features.awareness.old_pins.facts import OldPinsRead
-from bot.features.awareness.old_pins.manifests import ManifestReader
+from bot.features.awareness.old_pins.manifests import ManifestReader, list_new_versions
 from bot.features.awareness.old_pins.rule import find_old_pins
+from bot.features.merging.pin_coverage import fetch_needed_merges
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext, run_in_thread
@@ -17,7 +20,6 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import CommitsPushed, Inbound, RepositorySnapshot, Source
 from bot.record.payload import Received
 from bot.record.pins import KeptPin
-from bot.toolchains.table import find_pins
 from bot.toolchains.toolchain import Library, ProjectFiles
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
@@ -73,7 +75,8 @@ class OldPinWatcher(FeatureWorker):
         for pin in pins:
             if library_files := await self._fetch_files(pin.repo):
                 library = Library(str(context.state.repositories[pin.repo].snapshot.name), library_files)
-                if await run_in_thread(partial(has_pin_moved, pin, files, library)):
+                versions = await run_in_thread(partial(list_new_versions, pin, files, library))
+                if versions is not None and not await self._lacks_merged_work(pull, pin.repo, versions):
                     moved.append(pin.package)
         if moved:
             cause = f"old-pins:{pull.repo}/{pull.number}@{context.state.applied_index}"
@@ -88,16 +91,17 @@ class OldPinWatcher(FeatureWorker):
             return None
         return await self._readers[repo].fetch_files(remote)
 
-
-def has_pin_moved(kept: KeptPin, files: ProjectFiles, library: Library) -> bool:
-    """Return whether the project with ``files`` pins another version than ``kept``, or has given the package up."""
-    versions = {pin.current for pin in find_pins(files, library) if pin.package == kept.package}
-    if versions:
-        return versions.isdisjoint(("", kept.current))
-    # A malformed file has no pins either.
-    name = _normalize_names(kept.package)
-    return not any(name in _normalize_names(text) for text in files.texts.values())
-
-
-def _normalize_names(text: str) -> str:
-    return text.lower().replace("_", "-").replace(".", "-")
+    async def _lacks_merged_work(self, pull: IssueId, library: RepoId, versions: Iterable[str]) -> bool:
+        """Return whether one of ``versions`` is a commit or has a tag, and that lacks the work which ``pull`` needs."""
+        context = self._context
+        remote = find_remote_repository(library, context.state, partial(context.send, background=True))
+        if remote is None:
+            return False
+        names = [
+            name for version in versions if re.fullmatch(r"\w[\w.+-]*", version) for name in (version, f"v{version}")
+        ]
+        merges = await fetch_needed_merges(pull, library, context.state, remote) if names else []
+        for name, merge in product(names, merges):
+            if await remote.fetch_merge_base(name, merge) not in ("", merge):
+                return True
+        return False
