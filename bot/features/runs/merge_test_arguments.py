@@ -51,6 +51,8 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """Whether its libraries still stand in, even if they are merged."""
     keeps_pins: bool = False
     """Whether the request's list has said that the pins stay which need a person."""
+    awaits_pins: bool = False
+    """Whether the request waits for these pins."""
     tried_locks: LockPatches = LockPatches()
 
 

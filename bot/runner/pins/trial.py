@@ -58,6 +58,8 @@ class PinTrialRun:
     """Those of the last trial, so that a new one shows the same packages if it can."""
     keeps_pins: bool = False
     """Whether a person has asked to merge without the pins that need them."""
+    awaits_pins: bool = False
+    """Whether a person has asked to wait for them. What would change without them must not stop that merge."""
 
     async def run(self) -> tuple[PinTrial, LockPatches]:
         """Try it with all pins moved. If some need a person, also try it with those as they are."""
@@ -72,7 +74,7 @@ class PinTrialRun:
             moved = kept
         else:
             kept = await self._try_old_pins() if builder.needs_person else None
-        trial = await describe_trial(self.judge.tester.parts, builder.head, moved, kept)
+        trial = await describe_trial(self.judge.tester.parts, builder.head, moved, None if self.awaits_pins else kept)
         if kept or builder.needs_person:
             trial = replace(trial, do_old_pins_pass=kept is not None)
         return trial, LockPatches(await self._build_patch(moved), await self._build_patch(kept) if kept else "")

@@ -31,8 +31,10 @@ FATES = {
     "kept": (
         make_trial(old_pins_pass=True),
         {},
-        "app keeps the old lib. The tests pass with that, but untested code that needs the new one will fail. "
-        "To wait for the new version, merge with",
+        (
+            "app keeps the old lib. The tests pass with that, but untested code that needs the new one will fail. "
+            "To wait for the new version, merge with"
+        ),
     ),
     "release": (make_trial(old_pins_pass=False), {}, "fail with the old pins. The merge will wait until you release"),
     "named": (make_trial(old_pins_pass=True), {"release": "2.0"}, "moves this pin to `2.0`"),

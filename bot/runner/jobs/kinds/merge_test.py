@@ -159,7 +159,9 @@ class _MergeTestRun:
             self._new_failures = judgement.name_new_failures()
             return "failed"
         if surroundings.stand_ins and job.has_unmoved_pins:
-            trial_run = PinTrialRun(judge, job.heads[-1].commit, job.tried_locks, job.keeps_pins)
+            trial_run = PinTrialRun(
+                judge, job.heads[-1].commit, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
+            )
             self._trial, self._tried_locks = await trial_run.run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement

@@ -105,6 +105,7 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         order=number,
         has_unmoved_pins=bool(list_stand_ins(pull, pinned.head, state)),
         keeps_pins=bool(pinned.trial and pinned.trial.do_old_pins_pass and not pinned.awaits_pins),
+        awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
     )
