@@ -1,7 +1,7 @@
 """Computes what the limits of an agent profile still allow. This module does no IO.
 
-A running attempt reserves its whole allowance, so that parallel attempts cannot together exceed a daily
-limit.
+A running attempt reserves its allowance, so that parallel attempts cannot together exceed a daily limit. It gets its
+money at once, since an agent may report its cost late or never. It gets its time in shares of what the day has left.
 """
 
 from bot.features.runs.turn import TurnCause
@@ -21,6 +21,7 @@ from bot.state.feature_tables.attempts import (
     Run,
     RunnerBackoff,
     Usage,
+    find_attempt,
     get_profile_account,
     get_usage_today,
 )
@@ -38,6 +39,8 @@ MIN_ALLOWANCE_DIVISOR_WHILE_BUSY = 4
 
 A new attempt then needs a larger remainder, since the running attempts may leave more when they end.
 """
+MIN_TIME_SHARE = 60_000
+"""The smallest share of the day's time, in milliseconds. It lasts for many heartbeats."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +93,7 @@ class ProfileBudget:
         """Return why the agent may not start for a job that counts as an attempt, or None."""
         if self.pause and self.pause.only is None:
             return TurnCause.PAUSED
-        return self._find_reached_daily_limit()
+        return self.find_spent_daily_limit(is_job=True) if self.has_attempts_left_today else TurnCause.DAILY_ATTEMPTS
 
     @property
     def exhausted_daily_limit(self) -> TurnCause | None:
@@ -109,12 +112,13 @@ class ProfileBudget:
     def _find_reached_daily_limit(self) -> TurnCause | None:
         if not self.has_attempts_left_today:
             return TurnCause.DAILY_ATTEMPTS
-        return self.find_spent_daily_limit()
+        return self.find_spent_daily_limit(is_job=False)
 
-    def find_spent_daily_limit(self) -> TurnCause | None:
+    def find_spent_daily_limit(self, *, is_job: bool = True) -> TurnCause | None:
         """Return the daily limit on time or money that leaves too little to start an agent, or None."""
-        divisor = MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.is_busy else MIN_ALLOWANCE_DIVISOR
         for limit_name in ("minutes", "dollars"):
+            needs_little = is_job and limit_name == "minutes"
+            divisor = MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.is_busy and not needs_little else MIN_ALLOWANCE_DIVISOR
             if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
                 full_allowance = min(self._compute_limit_per_issue(limit_name) or 0, self.limits[f"daily_{limit_name}"])
                 if remaining < max(1, full_allowance // divisor):
@@ -186,7 +190,36 @@ class ProfileBudget:
         The attempt is a new one, or the running attempt ``own_booking`` if that is given.
         """
         time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
+        if time and (share_end := self._find_end_of_time_share(run, own_booking)) is not None:
+            time = min(time, share_end)
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
+
+    def _find_end_of_time_share(self, run: Run, own_booking: AttemptBooking | None) -> int | None:
+        """Return how much time an attempt should have reserved by now, or None without a daily limit."""
+        if (unreserved := self._compute_remaining_today("minutes", None)) is None:
+            return None
+        share = max(MIN_TIME_SHARE, unreserved // (self.limits["slots"] + 1))  # One more for a planner.
+        if own_booking is None:
+            return share
+        # A runner reports the time up to the last sign of life, but an agent that waits for a build needs time too.
+        attempt = find_attempt(run, self.profile, own_booking.token)
+        elapsed = max(own_booking.time, self.now - attempt.began if attempt else 0)
+        granted = own_booking.most_time or 0
+        # Each extension is an entry in the log.
+        return granted if granted - elapsed >= share // 2 else elapsed + share
+
+    def compute_job_allowance(self) -> tuple[int | None, int | None]:
+        """Return the maximum time and the maximum cost of a new job. Neither is extended later."""
+        time = self._compute_allowance_for_limit("minutes", 0, None)
+        if time and (today := self._compute_remaining_today("minutes", None)) is not None:
+            time = min(time, self._leave_time_for_others(today, None))
+        return time, self._compute_allowance_for_limit("dollars", 0, None)
+
+    def _leave_time_for_others(self, time: int, own_booking: AttemptBooking | None) -> int:
+        """Return how much of the day's free ``time`` a review or a job gets, so that running attempts can go on."""
+        own_token = own_booking and own_booking.token
+        is_alone = all(other.token == own_token for other in self.account.running)
+        return time if is_alone else min(time, max(MIN_TIME_SHARE, time // 2))
 
     def compute_left_for_review(self, limit_name: str, author: "ProfileBudget", booking: AttemptBooking) -> int | None:
         """Return what a review by this profile may use of ``minutes`` or ``dollars``, or None without a limit.
@@ -204,7 +237,8 @@ class ProfileBudget:
         if limit_name in self.limits:
             remainders.append(self.limits[limit_name] - by_reviews)
         if (today := self._compute_remaining_today(limit_name, booking)) is not None:
-            remainders.append(today - by_attempt if author.profile == self.profile else today)
+            today -= by_attempt if author.profile == self.profile else 0
+            remainders.append(self._leave_time_for_others(today, booking) if limit_name == "minutes" else today)
         return max(0, min(remainders)) if remainders else None
 
     def _compute_allowance_for_limit(

@@ -238,8 +238,8 @@ def test_running_attempt_keeps_its_share_of_the_day_when_slots_are_added():
     limits = {"daily_minutes": 8_000_000, "daily_dollars": 1_000, "slots": 4}
     budget = build_own_budget(limits, running=(own, book(OTHER_ISSUE, 11, most_time=5_000_000, most_cost=50)))
 
-    assert budget.compute_allowance(Run(NOW), own) == (3_000_000, 900)
-    assert budget.compute_allowance(Run(NOW)) == (1_000_000, 50)
+    assert budget.compute_allowance(Run(NOW), own) == (2_000_000, 900)
+    assert budget.compute_allowance(Run(NOW)) == (200_000, 50)
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,7 @@ def test_parallel_attempts_share_the_daily_budget_and_deleting_an_issue_refunds_
         ({"slots_per_repository": 1}, 1, "slots-per-repository"),
         ({"open_pull_requests": 2}, 2, "open-pull-requests"),
         ({"daily_attempts": 3}, 3, "daily-attempts"),
-        ({"daily_minutes": 240}, 2, "daily-minutes"),
+        ({"daily_minutes": 2}, 2, "daily-minutes"),
     ],
 )
 def test_concurrent_job_requests_do_not_exceed_any_profile_limit(

@@ -20,10 +20,10 @@ def test_review_uses_its_attempts_reservation_and_takes_nothing_from_another_slo
     allowance = begin_review(harness, first)
 
     assert (allowance.seconds, allowance.dollars) == (1800, None)
-    assert harness.beat(second, 200).seconds_left == 7000
+    assert harness.beat(second, 200).seconds_left == second.seconds_left - 200
     report_review(harness, first, 600)
-    assert harness.beat(second, 200).seconds_left == 7000
-    assert harness.beat(first, 60).seconds_left == 7200 - 660
+    assert harness.beat(second, 200).seconds_left == second.seconds_left - 200
+    assert harness.beat(first, 60).seconds_left == first.seconds_left - 660
     assert begin_review(harness, second, seconds=7100).seconds == 100
     assert get_profile_row(harness).attempts == 2
 

@@ -19,7 +19,6 @@ from bot.state.feature_tables.attempts import (
     LimitSettings,
     ReviewBooking,
     ReviewCharge,
-    Run,
     Usage,
     add_usage_today,
     find_job_booking,
@@ -82,7 +81,7 @@ class JobCharged(Fact):
 
 def allot_use(token: str, budget: ProfileBudget) -> ReviewBooking:
     """Return the time and the money that a job gets of ``budget``."""
-    most_time, most_cost = budget.compute_allowance(Run(budget.now))
+    most_time, most_cost = budget.compute_job_allowance()
     return ReviewBooking(
         name=token,
         profile=budget.profile,
