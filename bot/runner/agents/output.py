@@ -14,7 +14,7 @@ from pathlib import Path
 from textwrap import dedent
 from typing import Any, Literal
 
-ExitKind = Literal["exited", "crashed", "silent", "limit", "sign-in", "quota"]
+ExitKind = Literal["exited", "crashed", "silent", "looped", "limit", "sign-in", "quota"]
 """The ways in which a program can end. ``exited`` means that it finished normally."""
 MAX_EVENT_BYTES = 16_000_000
 """The largest size of one line of JSON, or of an agent's report file."""

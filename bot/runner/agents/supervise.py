@@ -17,12 +17,14 @@ from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
 from bot.runner.agents.launch import FAILED_OUTPUT_NAME, CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
-from bot.runner.agents.log import ProgramLog, record_log_sources
+from bot.runner.agents.log import ProgramLog, record_log_sources, strip_control_characters
+from bot.runner.agents.loops.watch import LoopWatch
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
     READERS_BY_FORMAT,
     AcpUpdateReader,
     ExitKind,
+    JsonEventReader,
     OutputReader,
     classify_error,
 )
@@ -47,6 +49,7 @@ _LINGER_SECONDS = 30
 _DRAIN_SECONDS = 5
 """How long to wait for the remaining output of a program that has ended."""
 _CLEANUP_TIMEOUT_SECONDS = 30
+_MAX_CALL_CHARS = 120
 _NO_COMMAND = ProjectCommand(())
 _EXIT_DESCRIPTIONS: dict[ExitKind, str] = {
     "exited": "finished",
@@ -247,6 +250,7 @@ class _SupervisedProgram:
         )
         self._last_error_lines = deque[str](maxlen=3)
         self._has_printed = False
+        self._loop_watch = LoopWatch(job.workspace)
         self._reader_tasks: list[asyncio.Task[None]] = []
         self._started_at = self._last_alive_at = time.monotonic()
         self._was_stopped = True
@@ -308,10 +312,12 @@ class _SupervisedProgram:
         Return the kind of ending and the reason if the program must be stopped, or ``None`` if it is done.
         """
         progress = self._progress
+        repeated_call = self._loop_watch.repeated_call
+        endings: list[asyncio.Future[Any]] = [work, repeated_call]
         try:
             while True:
                 poll_started_at = time.monotonic()
-                await asyncio.wait([work], timeout=_POLL_SECONDS)
+                await asyncio.wait(endings, timeout=_POLL_SECONDS, return_when=asyncio.FIRST_COMPLETED)
                 if (elapsed_seconds := time.monotonic() - poll_started_at) > _MACHINE_SLEEP_SECONDS:
                     self._started_at += elapsed_seconds
                     self._last_alive_at = min(self._last_alive_at + elapsed_seconds, time.monotonic())
@@ -324,6 +330,8 @@ class _SupervisedProgram:
                 self._update_progress()
                 if work.done():
                     return None
+                if repeated_call.done():
+                    return "looped", self._describe_loop(repeated_call.result().name)
                 if reason := find_reason_to_stop(progress, self.max_silence_seconds, self._reader.end):
                     return reason
         except asyncio.CancelledError:
@@ -333,6 +341,13 @@ class _SupervisedProgram:
         finally:
             # An early second cancellation would cut short the agent's time to report its cost.
             await _run_shielded(cancel_and_wait(work, repeat_seconds=5))
+
+    def _describe_loop(self, call: str) -> str:
+        """Return the description of a loop, with ``call`` as one short piece of code without secrets or local paths."""
+        call = self._job.secrets.mask(strip_control_characters(call))
+        call = call.replace(str(self._job.workspace), ".").replace(str(self._job.workspace.parent), "..")
+        call = " ".join(call.replace("`", "'").split())[:_MAX_CALL_CHARS]
+        return f"kept repeating `{call or 'a call'}` with the same result and no changed file"
 
     def _update_progress(self) -> None:
         self._reader.poll_report_file()
@@ -384,7 +399,9 @@ class _SupervisedProgram:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
         return "crashed", f"exited with code {exit_code}"
 
-    async def _read_stream(self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], None]) -> None:
+    async def _read_stream(
+        self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], Awaitable[None]]
+    ) -> None:
         """Read ``stream`` to its end, and pass its lines to ``handle_lines``, with a flag that marks the last call.
 
         Any byte counts as a sign of life, even if its line never ends.
@@ -395,24 +412,26 @@ class _SupervisedProgram:
             buffer += data
             if b"\n" in data or len(buffer) > MAX_EVENT_BYTES:
                 end = buffer.rfind(b"\n") if b"\n" in data else len(buffer)
-                handle_lines(self._decode(buffer[:end]).split("\n"), False)
+                await handle_lines(self._decode(buffer[:end]).split("\n"), False)
                 del buffer[: end + 1]
             await asyncio.sleep(0)  # a flood must not keep other slots from renewing their claims
-        handle_lines([self._decode(buffer)] if buffer else [], True)
+        await handle_lines([self._decode(buffer)] if buffer else [], True)
 
     def _decode(self, data: bytearray) -> str:
         return data.decode(errors="replace") if self._is_agent else decode_program_output(data)
 
-    def _handle_stdout(self, lines: list[str], is_last: bool) -> None:
+    async def _handle_stdout(self, lines: list[str], is_last: bool) -> None:
         self._has_printed |= bool(lines)
         self._log_texts([self._reader.feed_line(line) for line in lines])
         if self.session:
             for line in lines:
                 self.session.feed_line(line)
-            if is_last:
+            if is_last or self._loop_watch.is_stop_ignored:
                 self.session.feed_line(None)
+        if isinstance(self._reader, JsonEventReader):
+            await self._loop_watch.feed_lines(lines)
 
-    def _handle_stderr(self, lines: list[str], is_last: bool) -> None:
+    async def _handle_stderr(self, lines: list[str], is_last: bool) -> None:
         self._last_error_lines += (line[:2_000] for line in lines if line.strip())
         self._log_texts([*lines])
 

@@ -88,6 +88,8 @@ class ReadingAgent:
             return result
         if ending.kind == "limit":
             return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
+        if ending.kind == "looped":  # It has reached its model, so a trivial task would show nothing.
+            return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
         is_charged_allowance = progress.dollars is None and job.dollars is not None
         if is_charged_allowance and await self._does_trial_fail_alike(job, ending):
             progress.dollars = 0  # It did not reach its model.

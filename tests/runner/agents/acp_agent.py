@@ -1,6 +1,6 @@
 """A scripted coding agent built on the SDK of the Agent Client Protocol (ACP).
 
-Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies|decides``.
+Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies|decides|loops``.
 """
 
 import asyncio
@@ -13,7 +13,7 @@ import acp
 from acp import schema
 
 SCENARIO = sys.argv[-1]
-"""How the agent behaves: ``works``, ``hangs``, ``stops``, ``signed-out``, ``quota``, ``dies`` or ``decides``."""
+"""How the agent behaves."""
 
 
 class ScriptedAcpAgent:
@@ -46,7 +46,9 @@ class ScriptedAcpAgent:
             chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
             await self._client.session_update("s", chunk)
         usage = schema.UsageUpdate(used=1, size=9, cost=schema.Cost(amount=0.25, currency="USD"))
-        if SCENARIO == "stops":
+        if SCENARIO == "loops":
+            await self._repeat_call()
+        if SCENARIO in ("stops", "loops"):
             (self._folder / "started").touch()
             await self._cancelled.wait()
             await asyncio.sleep(0.3)
@@ -65,6 +67,13 @@ class ScriptedAcpAgent:
             (self._folder / "prompt.txt").write_text(prompt[0].text, "utf-8")
         return schema.PromptResponse(stop_reason="end_turn")
 
+    async def _repeat_call(self) -> None:
+        arguments = {"command": f"cat `{self._folder}`\n{os.environ['ECOS_TOKEN']}"}
+        while not self._cancelled.is_set():
+            call = schema.ToolCallStart(tool_call_id="1", title="bash", status="failed", raw_input=arguments)
+            await self._client.session_update("s", call)
+            await asyncio.sleep(0.02)
+
     async def _decide(self, prompt: str) -> schema.PromptResponse:
         """Say in the final message that no change is needed, or report a decision once a person insists."""
         words = "## Summary\n\nAlready done: the schema has it."
@@ -76,7 +85,7 @@ class ScriptedAcpAgent:
         return schema.PromptResponse(stop_reason="end_turn")
 
     async def cancel(self, **_: Any) -> None:
-        """Note the cancellation. Only the scenario ``stops`` obeys it, and reports its cost then."""
+        """Note the cancellation. Only ``stops`` and ``loops`` obey it, and report their cost then."""
         self._cancelled.set()
 
 

@@ -159,10 +159,10 @@ class MendingRound:
     async def _waive_cost_of_outage(self, job: launch.LaunchJob, ending: supervise.ProgramEnding) -> None:
         """Keep an author that has not reached its model from being charged the rest of the issue's money."""
         progress = self._claim.progress
-        if progress.dollars is not None or job.dollars is None or ending.kind == "limit":
+        if progress.dollars is not None or job.dollars is None or ending.kind in ("limit", "looped"):
             return
-        if job.minutes is not None:
-            job = replace(job, minutes=job.minutes - progress.alive / 60)
+        if progress.most_seconds is not None:
+            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
         git = self._parts.workspaces.git
         if await does_trial_fail_alike(job, ending, git, self._claim.trial_progress):
             progress.dollars = 0

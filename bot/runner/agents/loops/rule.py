@@ -1,0 +1,133 @@
+"""Decides whether tool calls are a loop: a run of calls that bring nothing new, wait for nothing and change no file."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+MIN_REPEATS = 10
+"""How many calls in a row must repeat earlier ones."""
+MIN_ROUNDS = 4
+"""How often one call must be among them. An agent that has lost its context reads many files again, but only once."""
+LONG_CALL_SECONDS = 10
+"""A call that takes this long has waited for something."""
+_IDLE_KEYS = re.compile(
+    r"description|explanation|justification|reason|thought|timeout(?:_?ms)?|(?:toolCall|terminal)Id"
+    r"|duration\w*|\w*executionTime\w*",
+    re.IGNORECASE,
+)
+"""The fields that may differ between two calls that do and get the same."""
+_NOISE = re.compile(
+    r"""\b\d{1,12}(?:[.,]\d+)?\ ?(?:[nµum]?s|secs?|(?:milli)?seconds?|min|minutes?|m[\d.]+s)\b
+      | \d\d?:\d\d:\d\d(?:[.,]\d+)? | \b\d{10,}(?:\.\d+)?
+      | (?:\b|_)(?:p?id|process|pgid|port|seed|request|duration(?:_ms)?|elapsed|time)\W{1,4}[a-z_-]{0,20}\d[\w.-]*
+      | \b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12} | \b0x[\da-f]+ | (?:\b|_)[\da-f]{7,}\b
+      | \b(?:req|call|toolu?|msg)[_-]\w+ | [/\\]te?mp[/\\]\S+ | (?:localhost|127\.0\.0\.1|node):\d+""",
+    re.VERBOSE | re.IGNORECASE,
+)
+"""Durations, times and ids. Other numbers stay, since they may show progress."""
+_WAITING_COMMAND = re.compile(
+    r"\bsleep[ (]+(?:-\w+ )?(?:\$|[0.]*[1-9])|\btimeout /t|(?:^|[;&] *)wait\b"
+    r"|\b(?:run watch|Wait-(?:Job|Process))\b",
+    re.IGNORECASE,
+)
+_POLLING_TOOL = re.compile(
+    r"(?:bash|task|shell|command|process|background)_?(?:output|status|process)|write_stdin"
+    r"|(?:a?wait|sleep|poll)(?:_\w+|ToolCall)?|(?:bash|task|shell|process|job)_?id",
+    re.IGNORECASE,
+)
+"""The name of a tool that waits or asks about a background task, or of such a tool's argument."""
+_UNFINISHED_STATE = re.compile(
+    r"(?:\bstill |\b(?:status|state)\W{1,4}|\A(?:\w+:? ){0,3})"
+    r"(?:running|building|pending|queued|in[ _]progress)\b(?! \w)",
+    re.IGNORECASE,
+)
+_MAX_STATE_CHARS = 500
+_BACKGROUND_COMMAND = re.compile(r"(?<![&>|])&(?:[\s\"')]|$)|\b(?:nohup|Start-Job|Start-Process)\b")
+_LOOK_AT_TASK = re.compile(r"\b(?:tail|ps|pgrep|jobs|kill -0|tasklist|Get-Job|Get-Process)\b|\.(?:log|out|output)\b")
+_REFUSAL = re.compile(r"denied|rejected|blocked|not allowed|permission", re.IGNORECASE)
+_TALKING_TOOL = re.compile(r"think|todo_?write|write_todos", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class ToolCall:
+    """A tool call that has ended."""
+
+    tool: str
+    arguments: Mapping[str, object]
+    result: object
+    has_failed: bool = False
+    seconds: float = 0
+    title: str = ""
+    caller: str = ""
+    """The subagent that made the call. Several of them may well read the same files."""
+
+    @property
+    def command(self) -> str:
+        return " ".join(_list_values(self.arguments.get("command") or self.arguments.get("cmd")))
+
+    @property
+    def name(self) -> str:
+        """The call in the agent's own words, which may hold secrets."""
+        return self.command or " ".join((self.tool, *_list_values(self.arguments)))
+
+
+class LoopRule:
+    """Counts the repeated calls since an agent's last sign of life."""
+
+    def __init__(self) -> None:
+        self._seen = set[int]()
+        self._repeats = Counter[int]()
+        self._has_background_task = False
+
+    @property
+    def has_repeats(self) -> bool:
+        return bool(self._repeats)
+
+    def note_changed_files(self) -> None:
+        self._repeats.clear()
+
+    def add_call(self, call: ToolCall) -> bool:
+        """Count ``call``, and return whether the agent is in a loop with it."""
+        result = "\n".join(_list_values(call.result))
+        key = hash((call.caller, call.tool, *_list_values(call.arguments), call.has_failed, _NOISE.sub("", result)))
+        if self._is_waiting(call, result):
+            self._repeats.clear()
+        elif key in self._seen:
+            self._repeats[key] += 1
+        elif not (_TALKING_TOOL.fullmatch(call.tool) or "todos" in call.arguments):
+            self._repeats.clear()
+        self._seen.add(key)
+        self._has_background_task |= _starts_background_task(call)
+        return self._repeats.total() >= MIN_REPEATS and self._repeats[key] >= MIN_ROUNDS
+
+    def _is_waiting(self, call: ToolCall, result: str) -> bool:
+        if call.seconds >= LONG_CALL_SECONDS:
+            return True
+        if call.has_failed and _REFUSAL.search(result):
+            return False
+        if _WAITING_COMMAND.search(call.command):
+            return True
+        if len(result) <= _MAX_STATE_CHARS and _UNFINISHED_STATE.search(result):
+            return True
+        if self._has_background_task and _LOOK_AT_TASK.search(call.name):
+            return True
+        return not call.has_failed and any(map(_POLLING_TOOL.fullmatch, (call.tool, call.title, *call.arguments)))
+
+
+def _starts_background_task(call: ToolCall) -> bool:
+    has_option = any("background" in name.lower() and value is True for name, value in call.arguments.items())
+    return has_option or bool(_BACKGROUND_COMMAND.search(call.command))
+
+
+def _list_values(value: object, depth: int = 12) -> Iterator[str]:
+    """Yield the texts and numbers in nested JSON, without the idle fields and the types of its blocks of text."""
+    if isinstance(value, Mapping) and depth:
+        for key in sorted(value):
+            if not _IDLE_KEYS.fullmatch(key) and not (key == "type" and value[key] in ("text", "content")):
+                yield from _list_values(value[key], depth - 1)
+    elif isinstance(value, list) and depth:
+        for child in value:
+            yield from _list_values(child, depth - 1)
+    elif isinstance(value, str | int | float):
+        yield str(value)
