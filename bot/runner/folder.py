@@ -58,6 +58,10 @@ class SavedAttempt:
     """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
     needs_workspace: bool = False
     """Whether the published work has passed its tests only in the workspace, so that a later test needs that too."""
+    reply: str = ""
+    """What this attempt's agent answered to remarks, if it changed nothing for them."""
+    was_idle: bool = False
+    """Whether the last agent finished without a change, although one was needed."""
     reviews: SavedReviews | None = None
     before_mend: WorkBeforeMend | None = None
 

@@ -20,6 +20,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner.prompts.task import AttemptSituation, render_prompt
+from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.system.clock import wall_clock
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, Language, RepoName
@@ -125,6 +126,7 @@ class RunnerParts:
         situation = AttemptSituation(
             item=job.item,
             turn=job.turn > 0,
+            has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair),
             tests=tests,
             must_pass=self.profile.tests_first,
             old_failures=old_failures,

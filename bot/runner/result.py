@@ -36,3 +36,5 @@ class AttemptResult(NamedTuple):
     """The set-up command that fails on ``base``."""
     whole_output: str = ""
     """All that the failed test commands wrote. The next agent gets it as a file."""
+    reply: str = ""
+    """What the agent answered to remarks, if it changed nothing for them."""

@@ -32,6 +32,7 @@ _ENDINGS_WITH_LOG_HINT = (
         AgentAttemptEnding.TESTS_FAILED,
         AgentAttemptEnding.CRASHED,
         AgentAttemptEnding.SILENT,
+        AgentAttemptEnding.LOOPED,
     ),
     *(AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA, AgentAttemptEnding.SETUP_FAILED),
     *(AgentAttemptEnding.AGENT_FAILED, AgentAttemptEnding.BASE_FAILED),

@@ -6,7 +6,7 @@ from urllib.parse import quote
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.review.rows import IssueRow, PullRow, find_named_item
-from bot.dashboard.review.story_data import CriterionRow, QuestionRow, RequestRow, Story
+from bot.dashboard.review.story_data import CriterionRow, QuestionRow, ReplyRow, RequestRow, Story
 from bot.dashboard.runs.access import TRANSCRIPT_PERMISSION, may_read_all_code
 from bot.dashboard.submitting import format_item_path
 from bot.features.checks.issue_review import read_text
@@ -18,11 +18,17 @@ from bot.record.comment import build_comment_anchor
 from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
 from bot.state.feature_tables.approvals import EDITS
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.repair_triggers import RepairTrigger
-from bot.state.feature_tables.repairs import find_issue_for_repair, list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.repairs import (
+    REMARK_REASONS,
+    find_issue_for_repair,
+    list_open_repair_requests,
+    list_repair_causes,
+)
+from bot.state.feature_tables.replies import list_replies
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.section import strip_sections
@@ -87,6 +93,11 @@ class StoryTeller:
                 for reason in issue_row.verdict.reasons
             ),
             questions=[self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())],
+            replies=[
+                await self._describe_reply(reply.attempt, pull)
+                for reply in list_replies(pull, state)
+                if reply.issue == issue
+            ],
             requests_in_repair=await self._describe_requests(in_repair, pull),
             waiting_requests=await self._describe_requests(waiting, pull),
             attempts=attempts,
@@ -113,6 +124,14 @@ class StoryTeller:
             text=self._read_words(question.text),
             answered_by=answer.login if answer else None,
             answer=self._read_words(answer.text if answer else None),
+        )
+
+    async def _describe_reply(self, attempt: AgentAttempt, pull: IssueId) -> ReplyRow:
+        remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
+        return ReplyRow(
+            remarks=await self._describe_requests(remarks, pull),
+            by=attempt.profile,
+            text=self._read_words(attempt.words),
         )
 
     async def _describe_requests(self, triggers: list[RepairTrigger], pull: IssueId) -> list[RequestRow]:

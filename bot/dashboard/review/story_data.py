@@ -43,6 +43,16 @@ class RequestRow:
 
 
 @dataclass(frozen=True, kw_only=True)
+class ReplyRow:
+    """What an agent answered to remarks for which it changed nothing."""
+
+    remarks: list[RequestRow]
+    by: str
+    text: str | None
+    """None if it was erased."""
+
+
+@dataclass(frozen=True, kw_only=True)
 class Story:
     asked: str
     """The description of the issue."""
@@ -54,6 +64,7 @@ class Story:
     """The commit that the verdicts of ``criteria`` are about."""
     is_review_outdated: bool
     questions: list[QuestionRow]
+    replies: list[ReplyRow]
     requests_in_repair: list[RequestRow]
     waiting_requests: list[RequestRow]
     attempts: int

@@ -272,6 +272,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts ``PushedWork.proof``. An older bot refuses it."""
     takes_transcript: bool = False
     """Whether the bot has ``runs.append_transcript``, and accepts ``PushedWork.sources``."""
+    takes_replies: bool = False
+    """Whether the bot accepts ``End.reply``, and the endings ``replied`` and ``looped``."""
     judged_commits: tuple[JudgedCommit, ...] = ()
     """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
@@ -415,6 +417,8 @@ class End(Arguments, frozen=True, omit_defaults=True):
     delivered: PushedWork | None = None
     passed: PassedTests | None = None
     failed_command: FailedCommand | None = None
+    reply: Annotated[str, Meta(max_length=MAX_SUMMARY_CHARS)] = ""
+    """What the agent answered to remarks, if it changed nothing for them. Secrets are masked in it."""
 
 
 class ListSiblings(Arguments, frozen=True):

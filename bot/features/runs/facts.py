@@ -103,6 +103,8 @@ class EndCalled(FeatureInbound):
     delivery: Delivery | None = None
     result: CommitResult | None = None
     set_up_fault: SetUpFault | None = None
+    reply: TextId | None = None
+    """What the agent answered to remarks, if it changed nothing for them."""
 
 
 @kind("base-called")
@@ -170,6 +172,7 @@ class AttemptEnded(Fact):
     only_tested: bool = False
     """The tests passed after a dependency had changed, so no repair was needed."""
     set_up_fault: SetUpFault | None = None
+    reply: TextId | None = None
 
 
 @kind("attempt-charged")
@@ -298,6 +301,7 @@ def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instan
             estimated=fact.estimated,
             broke_off=fact.broke_off,
             set_up_fault=fact.set_up_fault,
+            words=fact.reply,
         )
         if attempt.token == fact.token
         else attempt

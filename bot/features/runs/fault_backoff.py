@@ -16,6 +16,7 @@ _WORKING_AGENT_ENDINGS = frozenset(
     {
         *(
             AgentAttemptEnding.PULL_REQUEST,
+            AgentAttemptEnding.REPLIED,
             AgentAttemptEnding.TESTS_FAILED,
             AgentAttemptEnding.BASE_FAILED,
             AgentAttemptEnding.REFUSED,

@@ -9,6 +9,7 @@ from bot.features.claims.facts import ClaimEnded, ClaimRenewed, End
 from bot.features.claims.hold_facts import QuestionAsked, QuestionPosted
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
+from bot.features.claims.repairs import replies
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.claims.repairs.facts import RepairNoted
@@ -282,6 +283,7 @@ def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnde
         pull=pull,
         broke_off=broke_off,
         set_up_fault=call.set_up_fault,
+        reply=call.reply,
     )
 
 
@@ -306,6 +308,8 @@ def find_need_after_attempt(
     if run is None or find_booking_claim(booking, state) is None:
         return None
     if ended.ending in (AgentAttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS, *INTERRUPTIONS):
+        return None
+    if ended.ending is AgentAttemptEnding.REPLIED:  # If other causes are left, the next start asks.
         return None
     if _doubt_failures(ended, state, now):  # If they fail again, the next start asks.
         return None
@@ -333,6 +337,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     if ended.pull and not call.delivery and _is_retest_attempt(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
     claim_decision = _settle_claim(call, ended, booking, situation)
+    if call.reply:
+        claim_decision += replies.post_reply(item, call.profile, call.reply, state)
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
     if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known
@@ -363,6 +369,9 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         return Decision((*facts, *delivery_facts))
     if claim is None:
         return Decision((ended,))
+    if ended.ending is AgentAttemptEnding.REPLIED and claim.pull:
+        after_end = situation.with_facts_applied((ended,)).known
+        return Decision((ended, *replies.settle_remarks(item, claim.pull, after_end, situation.now)))
     release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
     need = find_need_after_attempt(ended, booking, state, situation.now)
     return Decision((ended, *release_facts, *_doubt_failures(ended, state, situation.now))) + (

@@ -147,6 +147,7 @@ class AttemptClaim:
             result.delivered if self.job.takes_delivery else None,
             result.passed if self.job.takes_results else None,
             result.failed_command if self.job.takes_results else None,
+            result.reply,
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail

@@ -18,11 +18,13 @@ from bot.features.runs import arguments as runs
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.output import SUMMARY_END_MARKER
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.judge import WorkJudge
-from bot.runner.attempt.question import post_question
+from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
+from bot.runner.blame.agent_errors import may_be_outage
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.folder import SavedAttempt, Stage
@@ -32,7 +34,9 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.result import AttemptResult
+from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import IssueRef
 
@@ -42,6 +46,8 @@ COST_REPORT_GRACE_SECONDS = 20
 An agent that does not report it is charged all that it was allowed to spend.
 """
 _INTERRUPTED_MESSAGE = "the agent was interrupted"
+_ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
+_ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
 _ENDINGS_BY_INTERRUPTION = {
     "limit": AgentAttemptEnding.LIMIT,
     "sign-in": AgentAttemptEnding.SIGN_IN,
@@ -132,7 +138,8 @@ class AttemptExecutor:
                 await asyncio.sleep(0.05)
             with closing(lock), self.claim.transcript.follow_log():
                 result = await self._run_catching_errors()
-                result = result._replace(detail=self._parts.gather_secrets(self.job).mask(result.detail))
+                detail = self._parts.gather_secrets(self.job).mask(result.detail)
+                result = result._replace(detail=detail, reply=self._files.read_saved_attempt().reply)
                 # A failure to save must not hide a pull request, and the next stage reports it.
                 with suppress(OSError):
                     self._save_result(result)
@@ -158,12 +165,13 @@ class AttemptExecutor:
         is_work_held_up = is_fault and self.claim.stage in ("judge", "push")
         if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not is_work_held_up:
             return
-        failure = "" if result.ending is AgentAttemptEnding.PULL_REQUEST else result.detail
+        is_success = result.ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
+        failure = "" if is_success else result.detail
         self._files.save_failed_output(result.whole_output)
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
+        if is_success:
+            saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, was_idle=False, reviews=None)
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
-            saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
-            saved.reviews = None
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))
 
@@ -173,6 +181,8 @@ class AttemptExecutor:
         saved = self._files.read_saved_attempt()
         job = self.job
         was_judging = saved.token == job.token and saved.stage in ("judge", "push")
+        if saved.reply and not was_judging:
+            self._files.update_attempt(reply="")
         context_task = asyncio.create_task(self._fetch_issue_context())
         try:
             workspace = await self._parts.get_workspace(job)
@@ -190,6 +200,8 @@ class AttemptExecutor:
             if was_judging and conflicts and job.joint:
                 detail = f"its agent will resolve the conflicts with {workspace.branch}"
                 return AttemptResult(AgentAttemptEnding.STOPPED, detail)
+            if was_judging and saved.reply:
+                return await self._finish_reply(workspace, await context_task)
             if was_judging:
                 return await self._judge.judge_work(workspace, await context_task, passed_before=saved.stage == "push")
             if not conflicts and self._may_skip_agent(saved, workspace):
@@ -313,28 +325,41 @@ class AttemptExecutor:
             return self.claim.stopped.result()
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
-        if await post_question(self._parts, self.job, workspace, has_finished=agent_exit.kind == "exited"):
-            return AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
+        if agent_exit.kind == "looped":
+            await workspace.collect_changes()
+            ending = AgentAttemptEnding.LOOPED if self.job.takes_replies else AgentAttemptEnding.SILENT
+            return AttemptResult(ending, agent_exit.detail)
+        has_finished = agent_exit.kind == "exited"
+        words = self._parts.get_agent_summary(self.job).read_text(self.job.turn)
+        if has_finished and words and await self._has_left_remarks_unchanged(workspace):
+            return await self._accept_reply(workspace, context, agent_exit, words)
+        question = await find_question(words, self.job, workspace, has_finished=has_finished)
+        if await post_question(self._parts, self.job, workspace, question):
+            return _ASKED
         if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect_changes()
         did_work = changes.edited and changes.commit != commit_before
         if not (changes.edited or changes.findings):
             self.claim.unpublished_work_path = ""
-        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work):
+        is_idle = has_finished and not did_work
+        must_ask = is_idle and (self._files.read_saved_attempt().was_idle or self._is_last_attempt)
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=must_ask):
             return fault
         if agent_exit.kind == "silent":
             return AttemptResult(AgentAttemptEnding.SILENT, agent_exit.detail)
         if unfinished := await self._detect_unfinished_work(workspace):
             await self.claim.ensure_still_valid()
             return unfinished
-        if agent_exit.kind == "exited":
-            self._files.update_attempt(misses_edit=False)
+        if has_finished:
+            self._files.update_attempt(misses_edit=False, was_idle=is_idle)
         elif self._files.read_saved_attempt().misses_edit:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
-        may_merge = agent_exit.kind == "exited"
-        result = await self._judge.judge_work(workspace, context, changes, may_merge=may_merge)
+        result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
+        if must_ask and result.ending in _ENDINGS_THAT_NEED_A_CHANGE:
+            self._save_result(result)
+            return _ASKED if await post_question(self._parts, self.job, workspace, words) else result
         if agent_exit.kind == "crashed" and result.ending in (
             AgentAttemptEnding.NO_CHANGE,
             AgentAttemptEnding.TESTS_FAILED,
@@ -343,6 +368,37 @@ class AttemptExecutor:
                 ending=AgentAttemptEnding.CRASHED, detail=f"{agent_exit.detail}, and {result.detail}"
             )
         return result
+
+    async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
+        """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
+        if not self.job.takes_replies or REMARK_REASONS.isdisjoint(self.job.needs_repair):
+            return False
+        changes = await workspace.collect_changes()
+        return not (changes.edited or changes.findings)
+
+    async def _accept_reply(
+        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, words: str
+    ) -> AttemptResult:
+        """Take ``words`` for the answer to the remarks, unless they turn out to tell of an outage."""
+        self.claim.unpublished_work_path = ""
+        self.claim.begin_stage("judge", "testing")
+        summary = self._parts.get_agent_summary(self.job)
+        is_in_asked_form = summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
+        did_work = not may_be_outage(words, is_in_asked_form=is_in_asked_form)
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
+            return fault
+        reply = sanitize_text(self._parts, self.job, workspace, words)
+        add_to_log(self._files.log, f"--- its reply:\n{reply}")
+        self._files.update_attempt(before="", misses_edit=False, reply=reply[: runs.MAX_SUMMARY_CHARS])
+        summary.begin_turn(self.job.turn)  # The reply must not become the summary of a merge too.
+        return await self._finish_reply(workspace, context)
+
+    async def _finish_reply(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
+        """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
+        if workspace.merges_base:
+            return await self._judge.judge_work(workspace, context, passed_before=True)
+        self.claim.begin_stage("push", "ending")
+        return AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
 
     async def _run_agent(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
@@ -378,21 +434,21 @@ class AttemptExecutor:
         return agent_exit
 
     async def _detect_profile_fault(
-        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool
+        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
     ) -> AttemptResult | None:
         """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
         if not did_work:
             await self.claim.ensure_still_valid()  # It may have asked a question.
         job = self._build_launch_job(workspace)
         progress = self.claim.progress
-        if job.minutes is not None:
-            job = replace(job, minutes=job.minutes - progress.alive / 60)
+        if progress.most_seconds is not None:
+            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
         if job.dollars is not None:
             job = replace(job, dollars=job.dollars - (progress.dollars or 0))
         # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
         accepts_edit = agent_exit.kind == "exited" and self._files.read_saved_attempt().misses_edit
         fault = await self._blame.judge_agent(
-            job, agent_exit, did_work=did_work, is_decisive=self._is_last_attempt or accepts_edit
+            job, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
         )
         if fault and not did_work and progress.dollars is None:
             # It did not reach its model, and must not be charged its whole allowance.

@@ -18,8 +18,11 @@ from bot.text.agent_reports import find_no_change_report, says_no_change_is_need
 _QUESTION_PATTERN = re.compile(rf"[#*`\s]*{QUESTION_PREFIX.rstrip(':')}\s?:[*`]*\s*(\S.*)", re.DOTALL)
 
 
-async def _find_question(summary: str, job: RunnerJob, workspace: Workspace, *, has_finished: bool) -> str:
-    """Return the part of ``summary`` that a person must answer or confirm, or nothing."""
+async def find_question(summary: str, job: RunnerJob, workspace: Workspace, *, has_finished: bool) -> str:
+    """Return the part of ``summary`` that a person must answer or confirm, or nothing.
+
+    Only an agent that ``has_finished`` without an error can report that no change is needed.
+    """
     match = _QUESTION_PATTERN.match(summary)
     if match and not says_no_change_is_needed(match[1]):
         return match[1]
@@ -33,13 +36,8 @@ async def _find_question(summary: str, job: RunnerJob, workspace: Workspace, *, 
     return "" if has_work else report
 
 
-async def post_question(parts: RunnerParts, job: RunnerJob, workspace: Workspace, *, has_finished: bool) -> bool:
-    """Post the question in the agent's summary, if it has one, and return whether it was posted.
-
-    Only an agent that ``has_finished`` without an error can report that no change is needed.
-    """
-    summary = parts.get_agent_summary(job).read_text(job.turn)
-    words = await _find_question(summary, job, workspace, has_finished=has_finished)
+async def post_question(parts: RunnerParts, job: RunnerJob, workspace: Workspace, words: str) -> bool:
+    """Post the agent's ``words`` as its question, unless there are none, and return whether they were posted."""
     if not words:
         return False
     question = sanitize_text(parts, job, workspace, words)[: MAX_TEXT_LENGTHS["question"]]

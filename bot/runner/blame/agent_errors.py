@@ -16,6 +16,11 @@ _MIN_SHARE_OF_COMMON_WORDS = 0.5
 _END_OF_TURN_LINE = "--- turn ended: end_turn"
 """The line that the runner logs after each finished turn of an ACP agent, whatever the agent said."""
 
+_ERROR_OPENING_PATTERN = re.compile(
+    r"\W*(?:[\w.]+\W+){0,3}?(?:\w*(?:error|erreur|exception)\s?:|(?:40[123]|429|5\d\d) \w)", re.IGNORECASE
+)
+"""Matches the beginning of a program's error message, such as "API Error: …" or "502 Bad Gateway"."""
+
 
 @dataclass(frozen=True, slots=True)
 class FailureSignature:
@@ -42,6 +47,14 @@ def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.L
     after_command = _normalize_output(ending.output, job)[1:]
     own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN_LINE))
     return FailureSignature(ending.detail, own_lines[-_AGENT_ERROR_LINES:])
+
+
+def may_be_outage(words: str, *, is_in_asked_form: bool) -> bool:
+    """Return whether an agent's last ``words`` may be an error that its program has told as an answer.
+
+    Only a model that has read the prompt writes the summary's file or marks, unless a script does so for it.
+    """
+    return not is_in_asked_form or _ERROR_OPENING_PATTERN.match(words) is not None
 
 
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:

@@ -63,6 +63,10 @@ _NEW_WORK_GOAL = "Do what the issue asks for."
 _REPAIR_GOAL = """\
 Its pull request needs repair: fix the failed checks, reviews and conflicts listed below.
 If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
+_REMARK_GOAL = """\
+The work is in a pull request, and somebody has remarked on it: see "Reviews" below.
+Make the changes that they ask for, and fix any failed checks and conflicts listed below.
+If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
 Your work counts only if all that passed before still passes, and your new tests pass.
@@ -130,6 +134,8 @@ class AttemptSituation:
     item: str
     turn: bool = False
     """Whether the attempt repairs an existing pull request."""
+    has_remarks: bool = False
+    """Whether somebody's words are a cause of that repair."""
     tests: Sequence[str] = ()
     """The commands that test the work."""
     must_pass: bool = False
@@ -162,7 +168,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],
-        goal=_REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL,
+        goal=_describe_goal(situation),
         tests=_describe_tests(situation),
         scope="this repair" if situation.turn else "the whole change",
         summary_file=situation.summary_file,
@@ -180,9 +186,15 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
             "## The issue\n",
             *_quote_issue(context, noise),
             *_render_workspace_sections(situation),
-            *_render_context_sections(context, noise),
+            *_render_context_sections(context, noise, has_remarks=situation.has_remarks),
         )
     )
+
+
+def _describe_goal(situation: AttemptSituation) -> str:
+    if situation.has_remarks:
+        return _REMARK_GOAL
+    return _REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL
 
 
 def _describe_tests(situation: AttemptSituation) -> str:
@@ -201,7 +213,7 @@ def render_vouched_context(context: ContextReport) -> Iterator[str]:
     requests = [*context.get("reviews", ()), *context.get("rejections", ())]
     yield from _render_section(
         "Changes that maintainers have requested",
-        [request for request in requests if request.get("origin") == "maintainer"],
+        [request for request in requests if request.get("origin") == "maintainer" and not request.get("is_settled")],
         _render_review,
     )
     entries_by_heading: dict[str, Sequence[ContextEntry]] = {
@@ -250,10 +262,16 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield _FAILED_TESTS_REMARK
 
 
-def _render_context_sections(context: ContextReport, noise: NoiseFilter) -> Iterator[str]:
+def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_remarks: bool) -> Iterator[str]:
     render_issue = partial(_render_issue, noise=noise)
     yield from _render_section("Failed checks", context.get("failed_checks"), _render_failed_check)
-    yield from _render_section("Reviews", context.get("reviews"), _render_review)
+    reviews = context.get("reviews", ())
+    yield from _render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
+    yield from _render_section(
+        "Earlier remarks and replies, the newest first. If there is no new remark, the person insists on a change",
+        [row for row in reviews if row.get("is_settled") and has_remarks],
+        _render_review,
+    )
     yield from _render_section(
         "Why earlier pull requests were closed without a merge, the newest first",
         context.get("rejections"),

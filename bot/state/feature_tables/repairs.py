@@ -45,6 +45,10 @@ class RepairReason(StrEnum):
     """What the pull request was built on has changed: another one, a library or its base. Its tests must run again."""
 
 
+REMARK_REASONS = frozenset({RepairReason.CHANGES, RepairReason.ASKED})
+"""The reasons that are somebody's words, and that words can therefore settle."""
+
+
 class RepairCause(NamedTuple):
     """One reason why a pull request needs repair."""
 
@@ -99,6 +103,8 @@ class Request:
     """Who asked."""
     text: TextId | None = None
     """The comment or review, if it is on the pull request, where the agent reads it by itself."""
+    thread: IssueId | None = None
+    """Where on GitHub it was asked. A reply goes there, or else to the pull request."""
 
     @property
     def flaw(self) -> RepairReason:

@@ -73,6 +73,7 @@ STRINGS = {
     "ClaimLost.login": "an account",
     "ClaimMoved.instance": "a short name of letters and digits, chosen by the agent",
     "QuestionPosted.notified": "accounts",
+    "ReplyPosted.agent": "that of a registered agent",
     "WorkBarred.agent": "that of a registered agent",
     "HolderAddressed.login": "an account",
     "AnswerPosted.login": "an account",

@@ -3,7 +3,7 @@
 Their rule runs after the rule that records branches, since it reads the branches.
 """
 
-from bot.features.claims.repairs import commands, facts, remark_comments, remarks, tracking, watcher
+from bot.features.claims.repairs import commands, facts, remark_comments, remarks, replies, tracking, watcher
 from bot.features.claims.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
@@ -13,7 +13,7 @@ REPAIRING = Feature(
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
     tables=(REPAIRS, MERGED_PULL_MAKERS),
-    message_renderers=commands.MESSAGE_RENDERERS,
+    message_renderers=(*commands.MESSAGE_RENDERERS, replies.MESSAGE_RENDERER),
     log_descriptions=(*facts.LOG_DESCRIPTIONS, remarks.LOG_DESCRIPTION),
     write_kinds=(remark_comments.WRITE_KIND,),
     rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks),

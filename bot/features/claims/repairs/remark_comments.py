@@ -29,6 +29,8 @@ class PostRemark(Action):
     words: Span
     place: LinePlace | None = None
     issue: IssueId | None = None
+    is_reply: bool = False
+    """Whether these are the words with which the agent ``login`` answers the remark at ``place``."""
 
 
 def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> WriteTask:
@@ -50,6 +52,8 @@ def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> Wri
         commit=place and place.commit[:7],
         lines=words.splitlines(),
     )
+    if action.is_reply:
+        text = TEXTS[audience.language].reply(agent=action.login, issue="", lines=words.splitlines())
     is_wanted = words and audience.get_mute_end(action.item) is None
     return replace(task, text=str(text) if is_wanted else None, plan=commented)
 

@@ -48,6 +48,8 @@ class ReviewRow(TypedDict):
     text: str | None
     issue: NotRequired[str]
     """The issue of a joint pull request that the request for changes is about."""
+    is_settled: NotRequired[bool]
+    """Whether this is an earlier remark that was answered without a change, or the reply to it."""
     verdict: NotRequired[str]
     path: NotRequired[str]
     path_origin: NotRequired[str]

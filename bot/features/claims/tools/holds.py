@@ -45,6 +45,7 @@ RefusalResponder = Callable[[Caller, WorkCalled, WorkRefused, bool], Awaitable[O
 _ENDINGS_WITHOUT_WORK = {
     AgentAttemptEnding.NO_CHANGE,
     AgentAttemptEnding.ASKED,
+    AgentAttemptEnding.REPLIED,
     AgentAttemptEnding.PULL_REQUEST,
     AgentAttemptEnding.AGENT_FAILED,
     AgentAttemptEnding.SIGN_IN,

@@ -5,15 +5,18 @@ from bot.features.claims.repairs.rows import ReviewRow
 from bot.github.evidence.job_log import clean_output
 from bot.messaging.events.formats import format_timestamp
 from bot.record.text import read_span
-from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
 from bot.state.feature_tables.repairs import (
     LinePlace,
     find_issue_for_repair,
     list_open_repair_requests,
     list_postponed_requests,
 )
+from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import IssueId
+
+MAX_EARLIER_REPLIES = 3
 
 
 async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[ReviewRow]:
@@ -45,6 +48,31 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
         if wish.place:
             _add_place(row, wish.place, caller)
         rows.append(row)
+    return rows + await _list_settled_remarks(caller, pull)
+
+
+async def _list_settled_remarks(caller: Caller, pull: IssueId) -> list[ReviewRow]:
+    """Return the last replies and their remarks, the newest first, since a new remark may refer to them."""
+    rows = []
+    for _, attempt in reversed(list_standing_replies(pull, caller.state)[-MAX_EARLIER_REPLIES:]):
+        reply = caller.get_stored_text(attempt.words) if attempt.words else None
+        texts = [(reply, ClaimHolder(agent=attempt.profile), attempt.ended or attempt.began)]
+        texts += [
+            (read_span(trigger.wish, caller.get_stored_text), ClaimHolder(login=trigger.login), trigger.at)
+            for trigger in attempt.triggers
+            if trigger.wish
+        ]
+        for text, author, written_at in texts:
+            passage = await caller.attribute_text(text, author, pull.repo)
+            row = ReviewRow(
+                pull_request=str(caller.format_item_name(pull)),
+                by=passage.by,
+                origin=passage.origin,
+                at=format_timestamp(written_at),
+                text=passage.get_readable_text(),
+                is_settled=True,
+            )
+            rows.append(row)
     return rows
 
 

@@ -345,6 +345,8 @@ class RunService:
         ending = params.ending
         if (ending is AgentAttemptEnding.PULL_REQUEST) and params.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
+        if ending is AgentAttemptEnding.REPLIED and not params.reply.strip():
+            raise UserMistake("nothing was done: give the agent's reply")
         profile = caller.holder.agent
         if (booking := find_booking(profile, Index(params.token), caller.state)) is None:
             await self._record_late_cost(caller, params)
@@ -355,6 +357,7 @@ class RunService:
             stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(caller, booking)
             ending = stop[0] if stop else ending
         result, result_texts = build_commit_result(self._calls, caller, item, params.passed)
+        reply_texts = [self._calls.build_text(params.reply, item)] if params.reply and booking.turn else []
         call = EndCalled(
             item=item,
             profile=profile,
@@ -366,6 +369,7 @@ class RunService:
             broke_off=params.broke_off,
             given_back=_find_attempts_by_token(caller, params.give_back),
             result=result,
+            reply=reply_texts[0].id if reply_texts else None,
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
@@ -379,12 +383,13 @@ class RunService:
             *delivered_texts,
             *fault_texts,
             *result_texts,
+            *reply_texts,
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):
             message = f"It waits for a person: {HOLD_REASON_TEXTS[need]}."
             return types.EndResult(message, asked=True, assumed_dollars=assumed_dollars)
-        is_in_review = ending is AgentAttemptEnding.PULL_REQUEST
+        is_in_review = ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
         message = "It is in review." if is_in_review else "It is given back."
         return types.EndResult(message, assumed_dollars=assumed_dollars)
 

@@ -95,6 +95,7 @@ def add_attempt_to_job(
         takes_pushes=True,
         takes_proof=True,
         takes_transcript=True,
+        takes_replies=True,
         books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),

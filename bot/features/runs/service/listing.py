@@ -27,6 +27,8 @@ from bot.vocabulary import DAY, IssueId
 from bot.work.status import is_open_issue_in_served_repo
 
 _ENDINGS_FOR_OLDER_RUNNERS = {
+    AgentAttemptEnding.REPLIED: AgentAttemptEnding.PULL_REQUEST,
+    AgentAttemptEnding.LOOPED: AgentAttemptEnding.SILENT,
     AgentAttemptEnding.REFUSED: AgentAttemptEnding.TESTS_FAILED,
     AgentAttemptEnding.SIGNING: AgentAttemptEnding.PUSH_FAILED,
     AgentAttemptEnding.AGENT_FAILED: AgentAttemptEnding.CRASHED,
