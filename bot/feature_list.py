@@ -8,6 +8,7 @@ from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
 from bot.features.ci.feature import CI
+from bot.features.claims.comment_receipts import RECEIPTS
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
 from bot.features.config_files.feature import CONFIG_FILES
@@ -61,6 +62,7 @@ FEATURES: tuple[Feature, ...] = (
     MERGES,
     CI,
     REPAIRING,
+    RECEIPTS,
     AGENT_RUNS_FEATURE,
     REMOVALS,
     RUN_COMMENT_FEATURE,

@@ -4,16 +4,22 @@ import re
 from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
+from bot.commands.parser import parse_commands
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import changes, reader
-from bot.github.changes import ChangedComment
-from bot.github.objects import NOBODY, GitHubAccount, to_actor, to_instant
+from bot.github.changes import ChangedComment, Review
+from bot.github.feedback import LineComment
+from bot.github.objects import NOBODY, Comment, GitHubAccount, to_actor, to_instant
+from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import find_marker
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, IssueId
+from bot.text.hidden_text import strip_hidden_text
+from bot.vocabulary import CommentId, InstallationId, Instant, IssueId
 
 Send = Callable[[Call], Awaitable[Outcome]]
 
@@ -21,6 +27,7 @@ MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
 _REPAIR_WITH_INSTRUCTIONS = re.compile(r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE)
 """Matches a repair command that is followed by more than the name of an item."""
+_MERGE_COMMAND = re.compile(r"^/ecos\s+merge\b(?!.*cancel)", re.IGNORECASE | re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +35,7 @@ class ListedComment:
     """One comment as GitHub lists it."""
 
     item: IssueId
+    id: CommentId
     body: str
     author: Actor
     at: Instant
@@ -70,6 +78,33 @@ def is_worth_reading(state: State, author: GitHubAccount | None, body: str | Non
     return bool(words)
 
 
+def is_by_person(text: str) -> bool:
+    """Return whether ``text`` has neither ecos's mark nor an agent's. All three may share one account."""
+    return not has_agent_mark(text) and find_marker(text) is None
+
+
+def has_command(text: str, state: State) -> bool:
+    return bool(state.app and parse_commands(text, get_thread_grammar(state, state.app, None)))
+
+
+def has_words_of_person(text: str, state: State) -> bool:
+    """Return whether a person says something in ``text`` besides commands. Who asks to merge expects no answer."""
+    if not is_by_person(text):
+        return False
+    lines = [line for line in strip_hidden_text(text).splitlines() if line.strip()]
+    if not has_command(text, state):
+        return bool(lines)
+    return not (_MERGE_COMMAND.search(text) or all(has_command(line, state) for line in lines))
+
+
+def get_comment_id(text: Comment | Review) -> CommentId:
+    if isinstance(text, Review):
+        return make_comment_id(CommentKind.REVIEW, text.id)
+    return make_comment_id(
+        CommentKind.REVIEW_COMMENT if isinstance(text, LineComment) else CommentKind.COMMENT, text.id
+    )
+
+
 async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread:
     """Fetch the comments of ``item``, without those of ecos and mere commands."""
     home = state.repositories.get(item.repo)
@@ -83,6 +118,7 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread
     listed = (
         ListedComment(
             item,
+            CommentId(comment.id),
             comment.body or "",
             to_actor(comment.user),
             to_instant(comment.created_at),

@@ -151,6 +151,13 @@ async def _handle_change_request(viewer: Viewer, request: Request) -> None:
     await _submit_or_raise(viewer, request, command, text)
 
 
+async def _handle_comment_sending(viewer: Viewer, request: Request) -> None:
+    """Submit a ``repair`` command without words. Its agent gets the unanswered comments under their writers' names."""
+    assert viewer.user is not None
+    item = await authorize_form_item(viewer, request)
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("repair",)))
+
+
 async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     """Record that the operator wants agents to work on an issue, or on the issues of a plan. It starts no process."""
     assert viewer.user is not None
@@ -238,6 +245,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/split-file": _handle_split_file,
     TYPED_PLAN_ROUTE: handle_typed_plan,
     "/actions/run": _handle_run,
+    "/actions/send-comments": _handle_comment_sending,
     "/actions/changes": _handle_change_request,
     **REMARK_BUTTONS,
     "/actions/drop": handle_drop,
@@ -261,6 +269,7 @@ CONFIRMATIONS = {
     "/actions/adopt": message("ecos now keeps GitHub up to date."),
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
+    "/actions/send-comments": message("The agent gets the comments with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),

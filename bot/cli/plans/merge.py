@@ -206,6 +206,7 @@ def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False)
         yield f"Left out: {row.item} {row.note}"
     for row in merge_list.warnings:
         yield f"Warning: {row.item} {row.note}"
+        yield from (f"   > {line}" for line in row.quote.splitlines())
 
 
 def _describe_pins(row: MergeListRow) -> Iterator[str]:

@@ -6,9 +6,11 @@ from functools import partial
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.conversation import format_conversation
 from bot.cli.plans.merge_summary import format_pin_finding
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.checks.conversation import describe_conversation
 from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import (
@@ -22,6 +24,7 @@ from bot.features.checks.review_data import (
     UnchangedIssue,
 )
 from bot.features.merging.arguments import CheckSummary, JudgeChecks
+from bot.features.merging.comments.report import CommentReport
 from bot.features.merging.operations import CHECKS_OPERATION
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.runs.verdicts.rule import Verdict
@@ -55,6 +58,8 @@ def fetch_current_review(
     summaries = dict(zip(pulls, judged.summaries, strict=True))
     prediction = from_plain(MergePrediction, judged.prediction) if judged.prediction else None
     review = describe(prediction)
+    if judged.comments is not None:
+        review.conversation = describe_conversation(item, from_plain(CommentReport, judged.comments), audience)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
     return review, prediction
@@ -72,6 +77,8 @@ def show_review(document: object) -> None:
 def _show_doubts(review: Review) -> None:
     for harm in review.harmed_branches:
         print_safe_text(f"\n{harm}")
+    for line in format_conversation(review.conversation):
+        print_safe_text(line)
     if review.plan_review:
         print_safe_text("\n".join(("", *format_plan_review(review.plan_review))))
     _show_verdicts(review, Verdict.WORTH_A_LOOK)

@@ -13,7 +13,8 @@ from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
 from bot.features.awareness.stage.description import StageDescription
-from bot.features.checks.review_data import NamedItem
+from bot.features.checks.conversation import describe_unanswered_comments
+from bot.features.checks.review_data import NamedItem, UnansweredComment
 from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
 from bot.features.merging.listing import MergeListing
 from bot.features.merging.policy_key import turn_on_merging
@@ -48,6 +49,7 @@ class MergePage(TypedDict):
     unsent_remarks: list[UnsentCount]
     left_out: Sequence[MergeListRow]
     warnings: Sequence[MergeListRow]
+    unanswered: list[UnansweredComment]
     is_merged: bool
     progress: Sequence[MergeListRow]
     shown: str
@@ -101,6 +103,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "unsent_remarks": unsent,
         "left_out": described.left_out,
         "warnings": described.warnings,
+        "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,
         "progress": described.request,
         "shown": json.dumps(

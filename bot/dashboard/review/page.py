@@ -17,6 +17,7 @@ from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.translation import message
+from bot.features.checks.conversation import describe_conversation
 from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.review import describe_review
@@ -72,6 +73,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         for pull, remote in listing.pulls.items():
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
         review = describe_review(plan, viewer.audience, viewer.audience.state.policy.language, viewer.live, prediction)
+        review.conversation = describe_conversation(plan, listing.comments, viewer.audience)
     else:
         review = await load_review(plan, viewer, parts)
     rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}

@@ -5,6 +5,7 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 
 from collections.abc import Sequence
 
+from bot.features.checks.conversation import describe_conversation
 from bot.features.checks.issue_review import describe_issue, describe_test_result, list_verdicts, name_item, read_text
 from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
@@ -92,6 +93,7 @@ def describe_review(
         verdicts=list_verdicts(pulls),
         plan_review=describe_plan_review(plan, audience, language),
         harmed_branches=describe_harmful_landings(plan, audience, language),
+        conversation=describe_conversation(plan, None, audience),
         decisions=_list_decisions(pulls),
         unchanged=[
             UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))

@@ -176,6 +176,60 @@ class VerdictRow:
     verdict: WordedVerdict
 
 
+@dataclass(frozen=True, kw_only=True)
+class SendingStep:
+    """A way to send a comment to the agent of ``item``."""
+
+    item: NamedItem
+    command: str
+    question_version: str | None
+    """The agent's open question, if the step is to answer that."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnansweredComment:
+    """A comment of a person with rights on ``item``, which no agent has worked on."""
+
+    item: NamedItem
+    url: str
+    by: str
+    text: str
+    is_sent: bool
+    steps: list[SendingStep]
+    """One of them is enough."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class UnchangedAnswer:
+    """The reply of an agent that changed nothing for ``remarks``."""
+
+    item: NamedItem
+    pull_request: NamedItem
+    remarks: list[str]
+    agent_reply: str
+    command: str
+    """The command with which a person insists."""
+
+
+@dataclass(frozen=True)
+class UnseenImage:
+    item: NamedItem
+    url: str
+    """The description or comment that has the image."""
+    address: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class Conversation:
+    """What agents did not get, and what they have answered without a change."""
+
+    is_complete: bool
+    """Whether GitHub has listed all comments."""
+    unanswered: list[UnansweredComment]
+    answered_unchanged: list[UnchangedAnswer]
+    unseen_images: list[UnseenImage]
+
+
 @dataclass(kw_only=True)
 class Review:
     """All that a person needs to review the pull requests of a plan, without the diffs."""
@@ -192,6 +246,7 @@ class Review:
     """The most doubtful comes first."""
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]
+    conversation: Conversation
     decisions: list[AgentDecision]
     unchanged: Sequence[UnchangedIssue]
     missing: list[MissingIssue]

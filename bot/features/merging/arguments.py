@@ -150,6 +150,8 @@ class MergeListRow:
     pin_findings: tuple[PinFinding, ...] = ()
     may_keep_pins: bool = False
     """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
+    quote: str = ""
+    """The words of the comment that a warning is about."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -286,3 +288,5 @@ class JudgedChecks:
     """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
     prediction: JsonObject | None = None
     """A ``MergePrediction`` as JSON. Its type needs the state, which each command would then have to import."""
+    comments: JsonObject | None = None
+    """A ``CommentReport`` as JSON."""

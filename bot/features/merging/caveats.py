@@ -3,9 +3,9 @@
 from collections.abc import Collection, Mapping
 from enum import StrEnum
 
+from bot.features.merging.comments.report import CommentReport
 from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.later_words import has_unread_command
-from bot.features.merging.remarks import has_unanswered_remark
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.frozen import dataclass
 from bot.github.pulls import Send
@@ -18,17 +18,20 @@ from bot.state.feature_tables.deliveries import has_ignored_failures, has_uncove
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, ItemState
+from bot.vocabulary import CommentId, Instant, IssueId, ItemState, TextId
 from bot.work.manual_steps import is_manual_step
 
 
 class CaveatKind(StrEnum):
-    """What is unfinished about a pull request. ``MISSING`` and ``MANUAL_STEP`` are about an issue of the plan."""
+    """What is unfinished about a pull request, an issue or a plan."""
 
     REPAIR_RUNS = "repair-runs"
     CHANGES_REQUESTED = "changes-requested"
     UNANSWERED = "unanswered"
+    UNREAD_COMMENTS = "unread-comments"
+    ANSWERED_UNCHANGED = "answered-unchanged"
     UNREAD_COMMAND = "unread-command"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
@@ -42,11 +45,23 @@ class CaveatKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class CitedComment:
+    """The unanswered comment that a warning is about."""
+
+    id: CommentId
+    login: str
+    send_to: tuple[IssueId, ...]
+    text: TextId | None = None
+    """Its words, if they are stored for a reply on GitHub."""
+
+
+@dataclass(frozen=True, slots=True)
 class MergeCaveat:
     """A warning that ``item`` is unfinished, which does not stop the merge."""
 
     item: IssueId
     why: CaveatKind
+    comment: CitedComment | None = None
 
 
 def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
@@ -56,6 +71,7 @@ def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeC
         *(MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)),
         *(MergeCaveat(pull, CaveatKind.UNCOVERED_FOLDERS) for pull in pulls if has_uncovered_work(pull, state)),
         *list_unfinished_pulls(pulls, state),
+        *(MergeCaveat(item, CaveatKind.ANSWERED_UNCHANGED) for item in _list_answered_items(pulls, state)),
     ]
 
 
@@ -64,17 +80,24 @@ def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[Merg
     return [MergeCaveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
 
 
-async def list_pulls_with_remarks(
-    pulls: Mapping[IssueId, MergeablePull], state: State, send: Send
-) -> list[MergeCaveat]:
-    """Return a warning for each of ``pulls`` that has an unanswered comment. Raises Outage."""
-    return [
-        MergeCaveat(pull, CaveatKind.UNANSWERED)
-        for pull, remote_pull in pulls.items()
-        if _find_concern(pull, state) is not CaveatKind.CHANGES_REQUESTED
-        if (remote := find_remote_repository(pull.repo, state, send))
-        if await has_unanswered_remark(remote_pull, remote, state)
-    ]
+def _list_answered_items(pulls: Collection[IssueId], state: State) -> list[IssueId]:
+    """List what a person must name to insist on a remark that an agent has answered without a change."""
+    items = (
+        reply.issue if reply.issue.repo == pull.repo else pull
+        for pull in pulls
+        for reply in list_standing_replies(pull, state)
+    )
+    return [*dict.fromkeys(items)]
+
+
+def list_comment_caveats(report: CommentReport) -> list[MergeCaveat]:
+    """Return a warning for each unanswered comment. For one that is sent, the warning of its repair is enough."""
+    unanswered = (
+        MergeCaveat(comment.thread, CaveatKind.UNANSWERED, CitedComment(comment.id, comment.login, comment.send_to))
+        for comment in report.unanswered
+        if not comment.is_sent
+    )
+    return [*unanswered, *(MergeCaveat(item, CaveatKind.UNREAD_COMMENTS) for item in report.unread)]
 
 
 async def list_pulls_with_unread_commands(

@@ -5,6 +5,7 @@ A comment names no commit, so the command applies only to commits that are older
 
 from collections.abc import Iterable
 
+from bot.api.comments import is_by_person
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_reference
 from bot.commands.command import Command
@@ -15,7 +16,6 @@ from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReport
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
-from bot.features.merging.remarks import is_by_person
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
@@ -50,10 +50,12 @@ from bot.record.kind import kind
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
+from bot.record.text import Place, Text, make_salted_text
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.keys import make_item_key
 from bot.state.model import State
+from bot.state.visibility import may_show_code
 from bot.text.mentions import ItemMention
 from bot.vocabulary import Instant, IssueId, Permission
 
@@ -165,13 +167,14 @@ COMMAND_SPEC = CommandSpec(
 async def _gather_merge_details(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Gather the details that are needed to decide the ``/ecos merge`` commands of a text. Raises Outage."""
     details: list[FeatureDetail] = []
+    texts: list[Text] = []
     commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
     if any(command.cancel for command in commands):
         details += _list_cancellable_pulls(asked)
     merges = [command for command in commands if not command.cancel]
     if merges and asked.state.policy.merge:
-        details += await _fetch_listing_for_comment(merges[-1], asked, asking)
-    return tuple(details), ()
+        details += await _fetch_listing_for_comment(merges[-1], asked, asking, texts)
+    return tuple(details), tuple(texts)
 
 
 def _list_cancellable_pulls(asked: GatherRequest) -> tuple[MergeCancellable, ...]:
@@ -198,9 +201,12 @@ def make_read_round(asked: GatherRequest, asking: GatherSources) -> ReadRound:
 
 
 async def _fetch_listing_for_comment(
-    command: Merge, asked: GatherRequest, asking: GatherSources
+    command: Merge, asked: GatherRequest, asking: GatherSources, texts: list[Text]
 ) -> tuple[MergeListed, ...]:
-    """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
+    """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage.
+
+    The words that its reply quotes are added to ``texts``.
+    """
     written = asked.inbound
     state = asked.state
     if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(written, asked, asking):
@@ -215,7 +221,7 @@ async def _fetch_listing_for_comment(
         return (MergeListed((), (), (), may_write=False),)
     audience = make_thread_audience(item, asked)
     listing = await fetch_merge_listing(item, audience, send, comment.created_at)
-    listing = await add_caveats(listing, state, send, comment.created_at)
+    listing = await add_caveats(item, listing, audience, send, comment.created_at)
     asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
@@ -227,11 +233,26 @@ async def _fetch_listing_for_comment(
         left_out=listing.left_out,
         unproven=unproven,
         may_write=may_write,
-        caveats=listing.caveats,
+        caveats=_store_cited_words(listing, item, asked, texts),
         is_merged=listing.is_merged,
         held=prediction.held,
     )
     return (listed,)
+
+
+def _store_cited_words(
+    listing: MergeListing, thread: IssueId, asked: GatherRequest, texts: list[Text]
+) -> tuple[MergeCaveat, ...]:
+    """Return the warnings with the words of their comments, as far as the readers of ``thread`` may read those."""
+    caveats = []
+    for caveat in listing.caveats:
+        cited = caveat.comment
+        if cited and may_show_code(asked.state, caveat.item.repo, thread.repo):
+            place = Place(caveat.item.repo, caveat.item.number, cited.id)
+            texts.append(make_salted_text(listing.get_cited_words(caveat), asked.salt(), place))
+            cited = replace(cited, text=texts[-1].id)
+        caveats.append(replace(caveat, comment=cited))
+    return tuple(caveats)
 
 
 async def is_new_comment_by_person(written: CommentWritten, asked: GatherRequest, asking: GatherSources) -> bool:

@@ -2,9 +2,9 @@
 
 from datetime import UTC, datetime
 
+from bot.api.comments import has_command, is_by_person
 from bot.features.merging.candidate import Hold, MergeCandidate
 from bot.features.merging.dependencies import list_issues_of_pull
-from bot.features.merging.remarks import has_command, is_by_person
 from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.frozen import dataclass
 from bot.github.changes import ChangedComment, ListEndpoint, Review

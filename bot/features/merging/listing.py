@@ -7,11 +7,12 @@ from bot.features.merging.arguments import NamedRelease
 from bot.features.merging.caveats import (
     MergeCaveat,
     add_removal_caveats,
+    list_comment_caveats,
     list_missing_issues,
-    list_pulls_with_remarks,
     list_pulls_with_unread_commands,
     list_stored_caveats,
 )
+from bot.features.merging.comments.report import CommentReport, fetch_comment_report
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
 from bot.features.merging.named_releases import apply_named_releases
@@ -34,6 +35,7 @@ from bot.features.merging.testers import mark_late_tests, plan_merge_test
 from bot.frozen import dataclass, replace
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
+from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestOffer
 from bot.record.snapshots import Actor
@@ -58,6 +60,13 @@ class MergeListing:
     """Those of ``pulls`` that come from a branch of their own repository, and whose authors may write there."""
     updatable: frozenset[IssueId] = frozenset()
     """Those of ``trusted`` whose base may require them to be up to date."""
+    comments: CommentReport | None = None
+
+    def get_cited_words(self, caveat: MergeCaveat) -> str:
+        """Return the words of the comment that ``caveat`` is about, if any."""
+        if not (self.comments and caveat.comment):
+            return ""
+        return next(comment.text for comment in self.comments.comments if comment.id == caveat.comment.id)
 
     def pin_pulls(
         self,
@@ -142,17 +151,21 @@ async def fetch_merge_listing(
     )
 
 
-async def add_caveats(listing: MergeListing, state: State, send: Send, written_at: Instant = FOREVER) -> MergeListing:
+async def add_caveats(
+    item: IssueId, listing: MergeListing, audience: Audience, send: ReadRound, written_at: Instant = FOREVER
+) -> MergeListing:
     """Return ``listing`` with the warnings about its pull requests. Raises Outage."""
+    state = audience.state
     pulls = listing.pulls
+    comments = await fetch_comment_report(item, audience, send)
     caveats = (
         *list_stored_caveats(pulls, state),
-        *await list_pulls_with_remarks(pulls, state, send),
+        *list_comment_caveats(comments),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
         *await fetch_drop_caveats(pulls, state, send),
         *listing.caveats,
     )
-    return replace(listing, caveats=await add_removal_caveats(caveats, pulls, state, send))
+    return replace(listing, comments=comments, caveats=await add_removal_caveats(caveats, pulls, state, send))
 
 
 def judge_completion(

@@ -7,7 +7,6 @@ from bot.features.merging.candidate import MergeCandidate
 from bot.features.merging.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_checks
 from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.later_words import has_unread_command, judge_unread_words
-from bot.features.merging.remarks import has_unanswered_remark
 from bot.features.merging.remote_repository import RemoteRepository, fetch_pull, find_remote_repository
 from bot.features.merging.tested import judge_merge_test
 from bot.github import ci
@@ -33,10 +32,7 @@ async def read_ahead_for_listing(
                 partial(fetch_dropped_issues, pull, remote_pull.head_commit, state, reads),
             )
         if remote and remote_pull and with_caveats:
-            readers += (
-                partial(has_unanswered_remark, remote_pull, remote, state),
-                partial(has_unread_command, pull, remote, state, FOREVER),
-            )
+            readers.append(partial(has_unread_command, pull, remote, state, FOREVER))
     await reads.read_ahead(readers)
 
 

@@ -5,8 +5,9 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.features.merging import facts
-from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.caveats import CaveatKind, MergeCaveat
 from bot.features.merging.check_waivers import find_requested_item, format_waiver_command
+from bot.features.merging.comments.sending import format_sending_command
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
@@ -47,10 +48,13 @@ from bot.state.feature_tables.merges import (
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
+from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
 
 TEXTS = MessageTemplates(__file__)
+MAX_SENDING_COMMANDS = 3
+MAX_QUOTED_CHARS = 300
 PLAN_COMMAND = "/ecos plan"
 _STOPS_FOR_OTHERS = (
     MergeCause.DEPENDENCY_STOPPED,
@@ -305,6 +309,14 @@ def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: La
 
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:
     """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
+    if cited := caveat.comment:
+        targets = () if in_review else filter(audience.can_see_item, cited.send_to[:MAX_SENDING_COMMANDS])
+        commands = [format_sending_command(target, audience) for target in targets]
+        return str(TEXTS[language].unanswered(login=cited.login, commands=commands))
+    if caveat.why is CaveatKind.ANSWERED_UNCHANGED:
+        return str(TEXTS[language].answered_unchanged(command=format_sending_command(caveat.item, audience)))
+    if caveat.why is CaveatKind.UNREAD_COMMENTS:
+        return str(TEXTS[language].unread_comments())
     is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
     why = "unconfirmed" if is_unconfirmed else caveat.why.value
     return str(
@@ -312,10 +324,16 @@ def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, 
     )
 
 
+def _quote_comment(caveat: MergeCaveat, audience: Audience) -> str:
+    words = audience.words(caveat.comment.text) if caveat.comment and caveat.comment.text else None
+    return f"\n  > {quote_as_code(words, MAX_QUOTED_CHARS)}" if words else ""
+
+
 def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         f"{audience.render_item_link(caveat.item)} {explain_caveat(caveat, audience, audience.language)}"
+        + _quote_comment(caveat, audience)
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     )

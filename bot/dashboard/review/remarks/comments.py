@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from bot.api.caller import Caller
-from bot.api.comments import is_worth_reading
+from bot.api.comments import is_by_person, is_worth_reading
 from bot.bounded_cache import BoundedCache
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
@@ -13,7 +13,6 @@ from bot.dashboard.review.remarks.unsent import Line, Remark
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.threads import SharedJobs
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.merging.remarks import is_by_person
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant

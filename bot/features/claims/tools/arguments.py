@@ -144,6 +144,8 @@ class ContextEntry(TypedDict, total=False):
     cut: bool
     pull_request: str
     last_note: JsonObject
+    unanswered: bool
+    """For a runner's agent: whether this is a comment that the earlier work has not answered."""
 
 
 class PullEntry(ContextEntry, PullDetails):

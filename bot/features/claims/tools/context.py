@@ -3,17 +3,18 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from itertools import islice
 from typing import cast
 
 from bot.api.arguments import JsonObject
 from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
+from bot.api.calls import Calls
 from bot.api.comments import ListedComment, fetch_thread
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.full_texts import read_full_text
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.comment_handover import CommentHandover
 from bot.features.claims.tools.earlier_work import list_earlier_work
 from bot.features.claims.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.claims.tools.holds import list_questions_and_answers
@@ -23,12 +24,11 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.state.visibility import may_show_code
 from bot.vocabulary import Instant, IssueId, ItemKind
-from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
+from bot.work.surrounding_plans import list_nearest_plans, list_surrounding_items
 
 MAX_ITEMS_PER_LIST = 20
 """The maximum number of items in the list of blockers and in that of pull requests."""
-MAX_PLANS = 3
 COMMENT_COUNT_CHARS = len('"comments": 500, ')
 """The characters reserved for the count of omitted comments, which is added after the result has been shortened."""
 SHORTENABLE_LISTS = (
@@ -62,6 +62,7 @@ class _ContextCollector:
 
     caller: Caller
     with_untrusted: bool
+    handover: CommentHandover
     untrusted: list[tools.ContextEntry] = field(default_factory=list)
     """The entries for texts by people without triage rights."""
     left_out: dict[str, int | str] = field(default_factory=dict)
@@ -140,6 +141,7 @@ class _ContextCollector:
             if row["text"] is None or row["text"].strip():
                 destination = readable if passage.readable else self.untrusted
                 destination.append(entry)
+                self.handover.offer(entry, comment.id, comment.body)
         return readable
 
     async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[tools.PlanComment]:
@@ -148,17 +150,19 @@ class _ContextCollector:
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
         texts = await asyncio.gather(*(comment.read_maintainer_text(self.caller) for comment in comments))
-        return [
-            {
-                "on": str(self.caller.format_item_name(comment.item)),
-                "by": comment.author.login,
-                "origin": "maintainer",
-                "text": text,
-                "at": format_timestamp(comment.at),
-            }
-            for comment, text in zip(comments, texts, strict=True)
-            if text
-        ]
+        entries = list[tools.PlanComment]()
+        for comment, text in zip(comments, texts, strict=True):
+            if text:
+                entry: tools.PlanComment = {
+                    "on": str(self.caller.format_item_name(comment.item)),
+                    "by": comment.author.login,
+                    "origin": "maintainer",
+                    "text": text,
+                    "at": format_timestamp(comment.at),
+                }
+                self.handover.offer(entry, comment.id, comment.body)
+                entries.append(entry)
+        return entries
 
     async def list_notes(self, item: IssueId) -> list[tools.ContextEntry]:
         caller = self.caller
@@ -182,31 +186,21 @@ def _build_text_entry(row: AttributedTextRow, at: Instant) -> tools.ContextEntry
 
 
 async def build_context_report(
-    read_sessions: SessionContextReader, caller: Caller, params: tools.Context
+    read_sessions: SessionContextReader, calls: Calls, caller: Caller, params: tools.Context
 ) -> tools.ContextReport:
     """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size."""
     item = caller.resolve_item(params.item)
     state = caller.state
     with_untrusted = params.untrusted and caller.grant.only is None  # no person watches a runner's agent
-    collector = _ContextCollector(caller, with_untrusted)
+    handover = CommentHandover(caller, item)
+    collector = _ContextCollector(caller, with_untrusted, handover)
     confirmed_links = (
         (link, get_other_end(link, item)) for link in state.list_links_in_effect(item) if state.links[link].is_confirmed
     )
     visible_links = [(link, end) for link, end in confirmed_links if end.repo in caller.sees and end in state.items]
     work = caller.build_work_model()
     pulls = (end for _, end in visible_links if state.items[end].kind is ItemKind.PULL_REQUEST)
-    ancestors = [
-        *islice(
-            find_reachable(
-                item,
-                lambda ancestor: (*work.list_open_containing_items(ancestor), *work.list_items_blocked_by(ancestor)),
-            ),
-            1_000,
-        )
-    ]
-    plans = [*filter(work.masters.__contains__, ancestors)]
-    parents = sorted(work.find_parents(item))
-    nearest_plans = [*dict.fromkeys(parents + plans)][:MAX_PLANS]
+    nearest_plans = list_nearest_plans(item, work)
     issue = await collector.describe_item(item, with_text=True)
     if full_text := collector.read_full_text(item, issue):
         # A runner's agent gets its passages whole, so they are put in after the shortening.
@@ -228,17 +222,19 @@ async def build_context_report(
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
     result["decisions"] = await collector.list_comments(item)
     result["notes"] = await collector.list_notes(item)
-    session_items = [*dict.fromkeys((item, *parents, *plans, *ancestors))]
+    session_items = [*dict.fromkeys((item, *list_surrounding_items(item, work)))]
     sessions = await read_sessions(caller, session_items, params.size, collector.left_out)
     result["sessions"] = sessions["sessions"]
     result["session_notes"] = sessions["session_notes"]
     result["untrusted"] = collector.untrusted if with_untrusted else []
-    collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size)
+    collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size, handover)
     collector.left_out["untrusted"] = 0 if with_untrusted else len(collector.untrusted)
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
     lists = tuple(name for name in SHORTENABLE_LISTS if name in result)
-    truncate_result(cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
+    with handover.spare_unanswered(result):
+        truncate_result(cast("JsonObject", result), params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
+    await handover.record_receipt(result, calls)
     if full_text and caller.grant.only:
         result["text"] = full_text
     if count := result["left_out"].get("decisions"):

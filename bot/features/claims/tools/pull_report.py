@@ -10,11 +10,12 @@ from typing import TypedDict
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.comments import is_worth_reading
+from bot.api.comments import get_comment_id, is_worth_reading
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.features.claims.tools.arguments import ContextReport, PullEntry
+from bot.features.claims.tools.comment_handover import CommentHandover
 from bot.features.claims.tools.repair_instructions import list_repair_instructions
 from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
@@ -57,6 +58,8 @@ class Report:
     failures: list[tuple[str, CiFailure]] = field(default_factory=list)
     """The failed checks, each with the name of its pull request."""
     reviews: list[ReviewRow] = field(default_factory=list)
+    sources: list[tuple[ReviewRow, Review | Comment]] = field(default_factory=list)
+    """Each row that is from GitHub, with what it was made from."""
     left_out: dict[str, int | str] = field(default_factory=dict)
     """For each list, how many entries were left out, or why entries are missing."""
 
@@ -220,6 +223,7 @@ async def _list_reviews(result: Report, caller: Caller, pull: IssueId, feedback:
     sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
     rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path) for text in sorted_texts))
     reviews = [row for row in rows if row]
+    result.sources += ((row, text) for row, text in zip(rows, sorted_texts, strict=True) if row)
     result.record_left_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
     for row in reviews:
         if "path" in row:
@@ -296,7 +300,7 @@ async def build_inbox_pull_fields(caller: Caller, feedback_cache: FeedbackCache)
 
 
 async def add_pull_report_to_context(
-    result: ContextReport, caller: Caller, item: IssueId, size: int
+    result: ContextReport, caller: Caller, item: IssueId, size: int, handover: CommentHandover
 ) -> dict[str, int | str]:
     """Add to a ``context`` result the report on ``item``, or on the pull requests that close it.
 
@@ -304,6 +308,8 @@ async def add_pull_report_to_context(
     """
     items = [item, *sorted(find_closing_items(item, caller.state))]
     pull_report = await build_pull_report(caller, items)
+    for row, source in pull_report.sources:
+        handover.offer(row, get_comment_id(source), source.body or "")
     result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)
     shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}

@@ -94,7 +94,7 @@ class ClaimTools:
         self.backlog = RankedBacklog(calls.replica.freshness)
         self.on_entry_folded = self.backlog.on_entry_folded
         self.list_ready_issues = partial(list_ready_issues, self.backlog)
-        self._read_sessions = sessions
+        self._build_context = partial(build_context_report, sessions, calls)
         self.claim_next_issue = NextIssueTool(self.backlog, self._try_claim, self.renew_claims, tokens).claim_next_issue
         self.read_inbox = partial(read_inbox, feed, FeedbackCache())
         self.claim_with_paths = partial(claim_with_paths, calls, self.claim_issue)
@@ -118,11 +118,9 @@ class ClaimTools:
         """Handle the tool ``context``, and add a warning if ecos has not caught up with the issue."""
         staleness = self.backlog.stale_work.check_item(caller, caller.resolve_item(params.item))
         if staleness is None:
-            return await build_context_report(self._read_sessions, caller, params)
+            return await self._build_context(caller, params)
         size = params.size - len(json.dumps({"stale": staleness.message}))
-        report = await build_context_report(
-            self._read_sessions, caller, tools.Context(params.item, size, params.untrusted)
-        )
+        report = await self._build_context(caller, tools.Context(params.item, size, params.untrusted))
         report["stale"] = staleness.message
         return report
 

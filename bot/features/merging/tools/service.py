@@ -27,6 +27,7 @@ from bot.features.merging.arguments import (
 from bot.features.merging.caveats import list_unfinished_pulls
 from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
+from bot.features.merging.comments.report import fetch_comment_report
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.pin_choice import digest_findings, may_keep_pins
@@ -126,12 +127,15 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
 
     await reads.read_ahead([partial(fetch_summary, pull) for pull in pulls])
     prediction = None
+    comments = None
     if arguments.item:
         item = caller.resolve_item(arguments.item)
         with suppress(Outage):
             listing = await fetch_merge_listing(item, audience, reads)
             prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
-    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction))
+        with suppress(Outage):
+            comments = await fetch_comment_report(item, audience, reads)
+    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction), to_plain(comments))
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
@@ -182,7 +186,10 @@ def describe_merge(
             note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
         left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, note=note))
     warnings = [
-        _make_row(PinnedPull(caveat.item, "", ""), audience, note=explain_caveat(caveat, audience, language))
+        replace(
+            _make_row(PinnedPull(caveat.item, "", ""), audience, note=explain_caveat(caveat, audience, language)),
+            quote=listing.get_cited_words(caveat),
+        )
         for caveat in listing.caveats
         if audience.can_see_item(caveat.item)
     ]
@@ -322,7 +329,7 @@ async def fetch_judged_listing(
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
     reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
-    listing = await add_caveats(await fetch_merge_listing(item, audience, reads), audience.state, reads)
+    listing = await add_caveats(item, await fetch_merge_listing(item, audience, reads), audience, reads)
     return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
 
 
