@@ -21,6 +21,8 @@ class SavedReviews:
     seconds: float = 0
     dollars: float | None = 0
     """The reported cost of all reviews, or None if the bot has assumed that of one."""
+    start: str = ""
+    """The commit from which the work in ``tree`` starts."""
 
 
 @dataclass(slots=True)

@@ -9,14 +9,16 @@ from bot.runner.git.workspace import Workspace
 class PlanBranchLock:
     """One attempt's hold on its plan's branch, during which no other work of this machine joins that branch.
 
-    An attempt holds it while it tests and pushes. If it has conflicts, it holds it from before its agent
-    starts, since any commit that joined meanwhile could conflict again. Outside a joint run it does nothing.
+    An attempt holds it while it tests and pushes, but not during a review. If it has conflicts, it holds it from
+    before its agent starts and through the review, since any commit that joined meanwhile could conflict again.
+    Outside a joint run it does nothing.
     """
 
     def __init__(self, claim: AttemptClaim) -> None:
         self._claim = claim
         self._stack = AsyncExitStack()
         self._is_held = False
+        self._has_resolved_conflicts = False
 
     async def acquire(self, workspace: Workspace) -> bool:
         """Wait for the lock unless it is held, and return whether this call took it. The claim is renewed meanwhile."""
@@ -29,6 +31,13 @@ class PlanBranchLock:
         self._is_held = True
         self._claim.activity = activity
         return True
+
+    def note_end_of_agent(self) -> None:
+        self._has_resolved_conflicts = self._is_held
+
+    async def release_for_review(self) -> None:
+        if not self._has_resolved_conflicts:
+            await self.release()
 
     async def release(self) -> None:
         self._is_held = False

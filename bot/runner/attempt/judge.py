@@ -50,7 +50,7 @@ class WorkJudge:
         self._branch_lock = branch_lock
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
-        self._reviewer = WorkReviewer(parts, claim)
+        self._reviewer = WorkReviewer(parts, claim, branch_lock)
         self._round = MendingRound(parts, claim, tester)
 
     async def clean_up_interrupted_review(self, workspace: Workspace) -> None:
@@ -74,6 +74,8 @@ class WorkJudge:
         """
         stage: Stage = "push" if passed_before else "judge"
         self._claim.begin_stage(stage, "testing")
+        if collected:
+            self._branch_lock.note_end_of_agent()
         tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
         if self._parts.profile.reviewer_profile:
             tries += MENDING_TRIES
@@ -160,6 +162,10 @@ class WorkJudge:
                 await self._branch_lock.release()
                 await self._round.run(workspace, surroundings, context, review)
                 return None
+            if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
+                self._claim.begin_stage("push", "pushing")
+                if await workspace.rebase_onto_newest_tip():
+                    return None
             is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
             evidence = replace(
                 await self._gather_evidence(workspace, ignored, passed),

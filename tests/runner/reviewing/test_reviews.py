@@ -207,7 +207,7 @@ async def test_review_is_kept_after_a_failed_push(work):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("mend", "table"), [(MEND, "real"), ("touch broken", "stub")], ids=["holds", "fails"])
-async def test_other_issue_joins_during_a_mend_and_the_new_commit_is_reviewed(tmp_path, mend, table):
+async def test_other_issue_joins_during_a_mend_and_only_a_mend_that_holds_is_reviewed(tmp_path, mend, table):
     async with open_machine(tmp_path, shop("api")) as machine:
         work = ReviewedWork(machine)
         await plan_two_issues(machine)
@@ -224,8 +224,31 @@ async def test_other_issue_joins_during_a_mend_and_the_new_commit_is_reviewed(tm
 
         assert get_status(review) == ("met" if table == "real" else "not-met")
         assert work.read_published_files() == {"table.txt": table, "index.txt": "other"}
-        assert work.count_runs() == (3, 3)
-        assert "+other" not in work.list_prompts("reviewer")[2]
+        assert work.count_runs() == (3, 3 if table == "real" else 2)
+        assert "+other" not in "".join(work.list_prompts("reviewer")[2:])
+
+
+@pytest.mark.parametrize("fits", [True, pytest.param(False, marks=pytest.mark.long)])
+async def test_other_issue_joins_during_a_review_and_the_work_is_tested_but_not_reviewed_again(tmp_path, fits):
+    async with open_machine(tmp_path, shop("api")) as machine:
+        work = ReviewedWork(machine)
+        work.lab.act(acts.WriteFile(USER, API, "table.txt", "1\n2\n3\n"))
+        await plan_two_issues(machine)
+        wait = f"touch '{work.lab.folder}/hangs'; until [ -e '{tmp_path}/go' ]; do sleep 0.1; done"
+        work.script(
+            ["seq 4 > table.txt", "seq 0 3 > table.txt"], [f"{wait}; {write_answer(place='table.txt:4')}", SOUND]
+        )
+        machine.configure(test=(("sh", "-c", f"test $(wc -l < table.txt) -le {5 if fits else 4}"),))
+        attempt, running = await work.start_until_it_hangs()
+        await work.publish(slot=2)
+        (tmp_path / "go").touch()
+
+        if fits:
+            assert (await work.finish(attempt, running)).criteria[0].place == "table.txt:5"
+            assert work.read_published_files()["table.txt"].split() == [*"01234"]
+        else:
+            assert (await running).ending == "tests-failed"
+        assert work.count_runs() == (2, 2)
 
 
 @pytest.mark.long

@@ -1,6 +1,7 @@
 """Decides whether a tested commit needs a review, and remembers the reviews until the work is published."""
 
 from contextlib import suppress
+from dataclasses import replace
 
 from bot import frozen
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -8,8 +9,11 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
+from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.reviewing.booking import BookedReview, NotReviewed
+from bot.runner.attempt.reviewing.carrying import carry_review_over
+from bot.runner.attempt.reviewing.change import get_start
 from bot.runner.attempt.reviewing.job import ReviewJob, hand_to_reviewer
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import PassedWork
@@ -22,15 +26,16 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.saved_reviews import SavedReviews
 
 MAX_REVIEWS = 3
-"""The reviews of one attempt: one before the author's round, one after it, and one for a branch that has moved."""
+"""The reviews of one attempt: one before the author's round, one after it, and one after a person's push."""
 
 
 class WorkReviewer:
     """Has the work of one attempt reviewed. No failure of the reviewer ends the attempt."""
 
-    def __init__(self, parts: RunnerParts, claim: AttemptClaim) -> None:
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim, branch_lock: PlanBranchLock) -> None:
         self._parts = parts
         self._claim = claim
+        self._branch_lock = branch_lock
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
         self._review_count = 0
@@ -46,7 +51,10 @@ class WorkReviewer:
     async def review_commit(
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, commit: str, passed: PassedWork
     ) -> ModelReview | None:
-        """Return the review of ``commit``, which has ``changes``, or None if none is due."""
+        """Return the review of ``commit``, which has ``changes``, or None if none is due.
+
+        If a reviewer must start, the plan's branch is left to other work.
+        """
         reviewer = self._parts.profile.reviewer_profile
         # The runner never pushes a change of a workflow.
         if reviewer is None or any(map(is_workflow_file, changes.unpublished)):
@@ -54,6 +62,12 @@ class WorkReviewer:
         git = self._parts.workspaces.get_clone(workspace.remote).git
         tree = (await git("rev-parse", changes.tree)).strip()
         saved = self._read_reviews()
+        start = get_start(workspace, is_joint=bool(self._job.joint))
+        with suppress(Outage):  # Git may have removed the reviewed files since.
+            if changes.edited and (carried := await carry_review_over(git, saved, start=start, tree=tree)):
+                saved = replace(saved, newest=carried, tree=tree, start=start)
+                self._files.update_attempt(reviews=saved)
+                add_to_log(self._files.log, "=== the branch has moved, but the change is the one that was reviewed")
         if saved.tree != tree or saved.is_objection_unread:
             if not changes.edited:  # No agent wrote a clean merge of the base.
                 return None
@@ -67,7 +81,8 @@ class WorkReviewer:
                 context=context,
                 first_review=saved.answered,
             )
-            await self._review_and_save(job, saved, tree)
+            await self._branch_lock.release_for_review()
+            await self._review_and_save(job, saved, start=start, tree=tree)
         objection = saved.answered.objection if saved.answered else ""
         return saved.newest and frozen.replace(
             saved.newest,
@@ -83,7 +98,7 @@ class WorkReviewer:
             return saved
         return SavedReviews(self._job.turn, self._job.text_digest)
 
-    async def _review_and_save(self, job: ReviewJob, saved: SavedReviews, tree: str) -> None:
+    async def _review_and_save(self, job: ReviewJob, saved: SavedReviews, *, start: str, tree: str) -> None:
         await self._claim.ensure_still_valid()
         # The work has passed, so an attempt after a stop needs no author for it.
         self._files.update_attempt(unpushed_turn=self._job.turn, failure="", output="")
@@ -98,6 +113,7 @@ class WorkReviewer:
                 if not (review.failure and saved.tree == tree):
                     saved.newest = review
                 saved.tree = tree
+                saved.start = start
                 saved.is_objection_unread = False
             finally:
                 saved.seconds += booked.agent.seconds_used

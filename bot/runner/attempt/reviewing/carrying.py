@@ -1,0 +1,79 @@
+"""Carries a review over to the same work on a branch that has moved, so that no reviewer starts again for it."""
+
+import re
+from collections.abc import Mapping
+
+from bot.features.runs.reviews.answer import list_named_paths
+from bot.frozen import replace
+from bot.record.proof import ModelReview
+from bot.runner.git.diff import ABSENT_MODE, FileChange, read_diff
+from bot.runner.git.program import Git
+from bot.runner.saved_reviews import SavedReviews
+
+_HUNK_HEADER = re.compile(r"^@@ -(\d+)(?:,(\d+))? \+\d+(?:,(\d+))? @@", re.MULTILINE)
+
+
+async def carry_review_over(git: Git, saved: SavedReviews, *, start: str, tree: str) -> ModelReview | None:
+    """Return the saved review with its places in ``tree``, or None if the issue's own change is another one now.
+
+    It is the same if the reviewed files have changed by exactly what the work's ``start`` has. Raises Outage.
+    """
+    review = saved.newest
+    if review is None or saved.tree in ("", tree) or saved.start in ("", start):
+        return None
+    by_others = await read_diff(git, saved.start, start)
+    since_review = await read_diff(git, saved.tree, tree)
+    if by_others.keys() != since_review.keys():
+        return None
+    for path, change in since_review.items():
+        if not await _is_same_change(git, change, by_others[path]):
+            return None
+    patches = {
+        path: await _read_patch(git, since_review[path]) for path in list_named_paths(review) & since_review.keys()
+    }
+    return replace(
+        review,
+        criteria=tuple(replace(row, place=_move_place(row.place, patches)) for row in review.criteria),
+        findings=tuple(replace(row, place=_move_place(row.place, patches)) for row in review.findings),
+    )
+
+
+async def _is_same_change(git: Git, first: FileChange, second: FileChange) -> bool:
+    if first == second:
+        return True
+    if (first.old_mode, first.new_mode) != (second.old_mode, second.new_mode):
+        return False
+    lines = _list_changed_lines(await _read_patch(git, first))
+    return bool(lines) and lines == _list_changed_lines(await _read_patch(git, second))
+
+
+async def _read_patch(git: Git, change: FileChange) -> str | None:
+    """Return the patch of ``change`` without context, or None if the file has come or gone."""
+    if change.old_mode == ABSENT_MODE or not change.has_content:
+        return None
+    options = ("--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv")
+    return await git("diff", *options, change.old_id, change.new_id)
+
+
+def _list_changed_lines(patch: str | None) -> list[str]:
+    hunks = (patch or "").partition("\n@@")[2]
+    # They are sorted, since git may put the empty lines around a new block at either of its ends.
+    return sorted(line for line in hunks.split("\n") if line.startswith(("+", "-")))
+
+
+def _move_place(place: str, patches: Mapping[str, str | None]) -> str:
+    """Return where ``place`` is after ``patches``. Of a line that they replace, only its file is left."""
+    path, _, number = (place, "", "") if place in patches else place.rpartition(":")
+    if (patch := patches.get(path, "")) is None:
+        return ""
+    if not (patch and number.isdecimal()):
+        return place
+    line = int(number)
+    shift = 0
+    for header in _HUNK_HEADER.finditer(patch):
+        first_line, removed_count, added_count = map(int, header.groups("1"))
+        if first_line <= line < first_line + removed_count:
+            return path
+        if first_line < line:
+            shift += added_count - removed_count
+    return f"{path}:{line + shift}"
