@@ -183,6 +183,8 @@ class AttemptExecutor:
         was_judging = saved.token == job.token and saved.stage in ("judge", "push")
         if saved.reply and not was_judging:
             self._files.update_attempt(reply="")
+        if job.taken_over and not job.resumed:
+            self._note_hand_over(*job.taken_over)
         context_task = asyncio.create_task(self._fetch_issue_context())
         try:
             workspace = await self._parts.get_workspace(job)
@@ -229,6 +231,12 @@ class AttemptExecutor:
         finally:
             await self._branch_lock.release()
             await cancel_and_wait(context_task)
+
+    def _note_hand_over(self, profile: str, ending: str) -> None:
+        """Let the agent know how the attempt of another profile has ended, and give it two chances of its own."""
+        self._files.update_attempt(was_idle=False)
+        if ending == AgentAttemptEnding.QUOTA:  # Any failure of the work itself is saved already.
+            self._files.update_attempt(failure=f"another agent, {profile}, used up its quota before it had finished")
 
     def _forget_completed_push(self) -> None:
         """Forget the failure of the last attempt, if the bot has since found its work in the pull request."""
@@ -358,6 +366,8 @@ class AttemptExecutor:
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
         result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
         if must_ask and result.ending in _ENDINGS_THAT_NEED_A_CHANGE:
+            if self.job.has_fallback:  # The bot hands the work over after this ending.
+                return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
             self._save_result(result)
             return _ASKED if await post_question(self._parts, self.job, workspace, words) else result
         if agent_exit.kind == "crashed" and result.ending in (
@@ -474,6 +484,6 @@ class AttemptExecutor:
         # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
         self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
-        if saved.error and has_changed and not self._is_last_attempt:
+        if saved.error and has_changed and (self.job.has_fallback or not self._is_last_attempt):
             return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None

@@ -64,7 +64,7 @@ _REPAIR_GOAL = """\
 Its pull request needs repair: fix the failed checks, reviews and conflicts listed below.
 If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
 _REMARK_GOAL = """\
-The work is in a pull request, and somebody has remarked on it: see "Reviews" below.
+The work is in a pull request, and somebody has remarked on it: see "Reviews" or "New comments" below.
 Make the changes that they ask for, and fix any failed checks and conflicts listed below.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
@@ -112,6 +112,12 @@ _EARLIER_DECISIONS_SECTION = """\
 ## Decisions of earlier attempts
 
 The reviewer gets these too, so do not repeat them. If you change one, report that as a new decision.
+"""
+_NEW_COMMENTS_SECTION = """\
+## New comments
+
+Maintainers wrote these, and no work has answered them yet. Act on each: it counts before the issue's text.
+If one is a question, needs no change, or is about other work of the plan, say so in your summary.
 """
 _JOINED_BLOCKERS_REMARK = """\
 An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
@@ -264,11 +270,17 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
 
 def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_remarks: bool) -> Iterator[str]:
     render_issue = partial(_render_issue, noise=noise)
+    comments = context.get("comments", ())
+    plan_comments = context.get("plan_comments", ())
+    if new_comments := [entry for entry in (*comments, *plan_comments) if entry.get("unanswered")]:
+        yield _NEW_COMMENTS_SECTION
+        for entry in new_comments:
+            yield from _render_entry(entry)
     yield from _render_section("Failed checks", context.get("failed_checks"), _render_failed_check)
     reviews = context.get("reviews", ())
     yield from _render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
     yield from _render_section(
-        "Earlier remarks and replies, the newest first. If there is no new remark, the person insists on a change",
+        "Earlier remarks and replies, the newest first. With no new remark or comment, the person insists on a change",
         [row for row in reviews if row.get("is_settled") and has_remarks],
         _render_review,
     )
@@ -278,7 +290,9 @@ def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_
         _render_review,
     )
     yield from _render_section("Questions and answers", context.get("questions"), _render_entry)
-    yield from _render_section("Comments, the newest first", context.get("comments"), _render_entry)
+    yield from _render_section(
+        "Comments, the newest first", [entry for entry in comments if entry not in new_comments], _render_entry
+    )
     yield from _render_section("Notes of earlier workers, the newest first", context.get("notes"), _render_entry)
     yield from _render_section(
         "The other issues of this pull request. The repair may concern any of them",
@@ -289,7 +303,7 @@ def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_
     yield from _render_section("The plan that it belongs to (not your task)", context.get("plan"), render_issue)
     yield from _render_section(
         "Maintainers' comments on that plan, the newest first. Keep to what they decide",
-        context.get("plan_comments"),
+        [entry for entry in plan_comments if entry not in new_comments],
         _render_entry,
     )
     yield from _render_section("Pull requests", context.get("pull_requests"), partial(_render_pull, noise=noise))
@@ -320,7 +334,12 @@ def _render_failed_check(check: FailedCheck) -> Iterator[str]:
 def _render_review(review: ReviewRow) -> Iterator[str]:
     place = review.get("issue") or review.get("pull_request")
     yield _format_entry_heading(
-        review.get("by"), review.get("origin"), review.get("verdict"), review.get("at"), place and f"on {place}"
+        review.get("by"),
+        review.get("origin"),
+        review.get("verdict"),
+        review.get("at"),
+        place and f"on {place}",
+        review.get("unanswered") and "not answered yet",
     )
     location = format_comment_location(review) if review.get("path") else None
     text = remove_footers(review.get("text") or "")

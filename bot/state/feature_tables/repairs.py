@@ -8,9 +8,10 @@ from sys import maxsize
 from typing import NamedTuple
 
 from bot.frozen import dataclass
+from bot.record.clients import AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
 from bot.record.text import Span
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS, ClaimHolder, find_closing_items, list_issues_closed_by
@@ -325,21 +326,22 @@ def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
     """Return the one issue whose claim covers a repair of ``pull``, even if it closes several, or None if
     there is none.
 
-    Issues for which changes were requested come first, in that order. One that waits for an answer lets
-    the others of them go ahead.
+    A repair that has failed goes on first, since only its issue's workspace has its work. Then come the issues for
+    which changes were requested, in that order. One that waits for an answer lets the others go ahead.
     """
     named = [request.issue for request in list_open_repair_requests(pull, state) if request.issue]
     named.sort(key=lambda issue: find_open_question(issue, state) is not None)
     maker = get_repair_state(pull, state).maker
     claims = CLAIMS.of(state)
 
-    def compute_sort_key(item: IssueId) -> tuple[bool, int, int, bool, bool, IssueId]:
+    def compute_sort_key(item: IssueId) -> tuple[bool, bool, int, int, bool, bool, IssueId]:
         claim = claims.get(item)
         member = JOINT_RUN_MEMBERS.of(state).get(item)
         is_repairing = claim is not None and claim.is_repairing and claim.pull == pull
         join_token = member.token if member and member.pull == pull else maxsize
         return (
             not is_repairing,
+            not _has_failed_repair(item, pull, state),
             named.index(item) if item in named else maxsize,
             join_token,
             not claim or claim.holder.agent != maker,
@@ -348,6 +350,18 @@ def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
         )
 
     return min(_list_repairable_issues(pull, state), key=compute_sort_key, default=None)
+
+
+def _has_failed_repair(issue: IssueId, pull: IssueId, state: State) -> bool:
+    """Return whether the last attempt at ``issue`` has failed at a repair that is still needed, and may go on."""
+    run = AGENT_RUNS.of(state).get(issue)
+    if run is None or not run.attempts or find_open_question(issue, state) or find_intervention_reason(issue, state):
+        return False
+    last = run.attempts[-1]
+    if not last.repairs or last.ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED):
+        return False
+    open_causes = {(cause.flaw.value, cause.at) for cause in list_repair_causes(pull, state)}
+    return any((trigger.reason, trigger.at) in open_causes for trigger in last.triggers)
 
 
 def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:

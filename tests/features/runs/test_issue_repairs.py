@@ -67,3 +67,14 @@ def test_repair_and_release_in_a_stopped_plan_point_to_that_plan():
 
     harness.comment_and_settle("anna", harness.plan, "/ecos release")
     assert harness.job().needs_repair == ("repair-requested",)
+
+
+def test_failed_repair_goes_on_with_its_work_before_a_later_remark_on_another_issue():
+    harness, pull = join_three()
+    harness.comment_and_settle("anna", pull, "/ecos repair round it")
+    failed = harness.job()
+    harness.comment_and_settle("anna", harness.issues[2], "/ecos repair sort it")
+
+    harness.end(failed, AgentAttemptEnding.TESTS_FAILED)
+
+    assert harness.job().item == failed.item

@@ -91,8 +91,7 @@ def _fold_repair_begun(branch: State, fact: RepairBegun, index: Index, now: Inst
 
 def _fold_turns_recounted(branch: State, fact: TurnsRecounted, index: Index, now: Instant) -> None:
     if agent_run := AGENT_RUNS.of(branch).get(fact.item):
-        used = replace(agent_run.used, turns=fact.turns)
-        AGENT_RUNS.put(branch, fact.item, replace(agent_run, used=used), index)
+        AGENT_RUNS.put(branch, fact.item, agent_run.recount_turns(fact.turns), index)
 
 
 def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:

@@ -33,7 +33,7 @@ def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
         return False
     if need is InterventionReason.REJECTED:
         return True
-    if need is InterventionReason.TURNS and agent_run.used.turns < MAX_REPAIR_TURNS:
+    if need is InterventionReason.TURNS and agent_run.most_turns_used < MAX_REPAIR_TURNS:
         return True
     needs_work = list_repair_causes(pull, state) or list_repairable_failures(pull, state)
     return (

@@ -67,7 +67,7 @@ def post_reply(issue: IssueId, agent: str, text: TextId, state: State) -> Decisi
     if pull is None:
         return EMPTY_DECISION
     remarks = _list_handed_remarks(pull, state)
-    threads = [_choose_thread(remark, pull, state) for remark in remarks] or [pull]
+    threads = [choose_reply_thread(remark.thread, pull, state) for remark in remarks] or [pull]
     places = [remark.wish.place for remark in remarks if remark.wish and remark.wish.place]
     actions: dict[IssueId, Action] = {thread: Reply(thread, (ReplyPosted(issue, agent, text),)) for thread in threads}
     if len(places) == threads.count(pull) == 1:  # A reply to several remarks belongs to none of their lines.
@@ -80,9 +80,8 @@ def _list_handed_remarks(pull: IssueId, state: State) -> list[Request]:
     return [request for request in repair.requests if request.key in repair.handed and request.flaw in REMARK_REASONS]
 
 
-def _choose_thread(remark: Request, pull: IssueId, state: State) -> IssueId:
-    """Return where ``remark`` was made, unless the readers there may not see the code that a reply is about."""
-    thread = remark.thread
+def choose_reply_thread(thread: IssueId | None, pull: IssueId, state: State) -> IssueId:
+    """Return the ``thread`` of a remark, unless its readers may not see the code of ``pull``."""
     return thread if thread and thread in state.items and may_show_code(state, pull.repo, thread.repo) else pull
 
 

@@ -50,6 +50,8 @@ class ReviewRow(TypedDict):
     """The issue of a joint pull request that the request for changes is about."""
     is_settled: NotRequired[bool]
     """Whether this is an earlier remark that was answered without a change, or the reply to it."""
+    unanswered: NotRequired[bool]
+    """For a runner's agent: whether this is a comment that the earlier work has not answered."""
     verdict: NotRequired[str]
     path: NotRequired[str]
     path_origin: NotRequired[str]

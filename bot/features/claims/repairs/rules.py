@@ -13,7 +13,7 @@ from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.attempts import is_claimed_by_runner
+from bot.state.feature_tables.attempts import are_in_one_chain, is_claimed_by_runner
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage, get_stored_marks
 from bot.state.feature_tables.repairs import (
     RepairReason,
@@ -32,11 +32,12 @@ from bot.vocabulary import HOUR, Duration, Instant, IssueId
 def has_repair_priority(holder: ClaimHolder, item: IssueId, pull: IssueId, state: State) -> bool:
     """Return whether the repair of ``pull`` goes to ``holder`` before any other agent.
 
-    The slots of runners are interchangeable in this.
+    The slots of runners are interchangeable in this, and so are a profile and its fallback.
     """
     claim = CLAIMS.of(state).get(item)
     if claim and is_claimed_by_runner(item, state):
-        return claim.holder.is_same_agent_or_person(holder)
+        is_fallback = are_in_one_chain(claim.holder.agent, holder.agent, item, state)
+        return is_fallback or claim.holder.is_same_agent_or_person(holder)
     return claim.holder.is_same(holder) if claim else get_repair_state(pull, state).maker == holder.agent
 
 

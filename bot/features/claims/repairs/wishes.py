@@ -1,0 +1,76 @@
+"""Takes a person's wish for a whole plan, and tells agents who else got it. ``features/split/wishes`` routes it."""
+
+from typing import ClassVar
+
+from bot.orchestrator.inputs.command_answer import CommandAnswer
+from bot.record.detail import FeatureDetail
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.feature_tables.wishes import WISHES, Wish, WishNoted, list_wishes
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_readers_know
+from bot.vocabulary import IssueId
+
+MAX_WAITING_WISHES = 20
+"""How many wishes for one plan may wait for its planner."""
+REMARK_KEY_PREFIX = "remark:"
+"""Begins the key of a request from the review page or from a wish. Their number is limited where they are made."""
+
+
+@kind("plan-takes-wishes")
+class PlanTakesWishes(FeatureDetail):
+    """The ``item`` that a command names is a plan that agents work on."""
+
+    item: IssueId
+
+
+@kind("wish-accepted")
+class WishAccepted(Message):
+    """The reply that a wish for the plan ``item`` is recorded."""
+
+    item: IssueId
+
+
+@kind("wish-refused")
+class WishRefused(Message):
+    """The refusal of a wish that has no words, or else of one too many."""
+
+    failed: ClassVar[bool] = True
+
+    lacks_words: bool
+
+
+def admit_wish(plan: IssueId, wish: Wish, state: State) -> CommandAnswer:
+    """Store the new ``wish``. The caller has checked the person's right at ``plan``."""
+    if sum(earlier.is_with_planner for earlier in list_wishes(plan, state)) >= MAX_WAITING_WISHES:
+        return CommandAnswer(WishRefused(lacks_words=False))
+    return CommandAnswer(WishAccepted(plan), (WishNoted(plan, wish.key, wish),))
+
+
+def format_request_key(wish: Wish, recipient: IssueId) -> str:
+    return f"{REMARK_KEY_PREFIX}{wish.key}:{recipient.repo}:{recipient.number}"
+
+
+def describe_other_recipients(wish: Wish, recipient: IssueId, state: State) -> str:
+    """Return the paragraph that follows the words of ``wish`` for the agent of ``recipient``, if others got it too."""
+    names = ", ".join(
+        str(get_issue_ref(state, other))
+        for other in wish.recipients
+        if other != recipient and other in state.items and may_readers_know(state, other.repo, recipient.repo)
+    )
+    return (
+        f"\n\n(From ecos: this is about the whole plan, and went to {names} too. Do only your part.)" if names else ""
+    )
+
+
+def add_other_recipients(words: str | None, request_key: str, state: State) -> str | None:
+    """Return the ``words`` of a request for a repair, and who else got them if they are a wish."""
+    paragraphs = (
+        describe_other_recipients(wish, recipient, state)
+        for wishes in WISHES.of(state).values()
+        for wish in wishes
+        for recipient in wish.recipients
+        if format_request_key(wish, recipient) == request_key
+    )
+    return words and words + next(paragraphs, "")

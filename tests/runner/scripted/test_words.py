@@ -1,0 +1,119 @@
+"""What becomes of the words of an agent that has changed nothing."""
+
+import pytest
+
+from bot.features.claims.tools.arguments import Ask
+from bot.runner.blame import failure_judge
+from bot.runner.blame.agent_errors import FailureSignature, may_be_outage
+from bot.runner.folder import SavedAttempt
+from tests.runner.scripted.repository import TOKEN, returning
+
+pytestmark = pytest.mark.anyio
+
+REMARK = {"turn": 1, "needs_repair": ("repair-requested",), "takes_replies": True}
+FAILED_CHECK = REMARK | {"needs_repair": ("checks-failed",)}
+
+
+@pytest.fixture(autouse=True)
+def accept_questions(attempt):
+    attempt.answers[Ask] = {"ok": True}
+
+
+def list_questions(attempt):
+    return [request.question for request in attempt.requests if isinstance(request, Ask)]
+
+
+@pytest.mark.parametrize("words", ["It keeps the order.", "Already done: it does.", "QUESTION: Which list?"])
+async def test_words_for_a_remark_are_a_reply_whatever_their_first_word_is(attempt, words):
+    attempt.workspace.begin_at("tip")
+
+    await attempt.run(f"- exited {words} {TOKEN}", **REMARK)
+
+    assert (attempt.ended.ending, attempt.ended.reply) == ("replied", f"{words} ***")
+    assert (list_questions(attempt), attempt.workspace.pushes) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("turn", "job", "ending"),
+    [
+        ("work exited Changed it.", REMARK, "pull-request"),
+        ("secret exited Changed it.", REMARK, "refused"),
+        ("- crashed It keeps", REMARK, "crashed"),
+        ("- looped It keeps", REMARK, "looped"),
+        ("-", REMARK, "no-change"),
+        ("- exited It is right.", FAILED_CHECK, "no-change"),
+        ("- exited It is right.", REMARK | {"takes_replies": False}, "no-change"),
+        ("- looped", REMARK | {"takes_replies": False}, "silent"),
+    ],
+)
+async def test_no_other_ending_has_a_reply_not_even_the_earlier_one(attempt, turn, job, ending):
+    attempt.workspace.begin_at("tip")
+    attempt.files.save_attempt(SavedAttempt(9, "push", reply="Earlier."))
+
+    await attempt.run(turn, **job)
+
+    assert (attempt.ended.ending, attempt.ended.reply) == (ending, "")
+
+
+async def test_reply_comes_with_the_merge_of_a_newer_base_and_settles_the_remark(attempt):
+    attempt.workspace.begin_at("tip", is_behind=True)
+
+    await attempt.run("- exited It has main now.", **REMARK)
+
+    ended = attempt.ended
+    assert (ended.reply, ended.delivered.summary, ended.broke_off) == ("It has main now.", "", False)
+    assert attempt.workspace.pushes == ["merge"]
+
+
+async def test_restarted_runner_delivers_the_reply_without_an_agent(attempt):
+    attempt.workspace.begin_at("tip")
+    await attempt.run("- exited It keeps the order.", **REMARK)
+
+    await attempt.run(**REMARK)
+
+    assert (attempt.ended.ending, attempt.ended.reply) == ("replied", "It keeps the order.")
+
+
+async def test_outage_that_is_told_as_an_answer_is_the_fault_of_the_profile(attempt, monkeypatch):
+    monkeypatch.setattr(failure_judge, "run_trial", returning(FailureSignature("the agent has exited", ())))
+    attempt.workspace.begin_at("tip")
+
+    await attempt.run("- exited Sorry, nobody is at home.", **REMARK)
+
+    assert (attempt.ended.ending, attempt.ended.reply) == ("agent-failed", "")
+
+
+@pytest.mark.parametrize(
+    ("words", "is_doubted"),
+    [
+        ("Ran into this error: Request failed.", True),
+        ("litellm.APIError: no route", True),
+        ("HTTP 502 Bad Gateway", True),
+        ("Erreur : service indisponible", True),
+        ("It keeps the order.", False),
+        ("The error is raised on purpose: a gateway answers 502 then.", False),
+    ],
+)
+def test_reply_in_the_asked_form_costs_a_trial_only_if_it_begins_like_an_error(words, is_doubted):
+    assert may_be_outage(words, is_in_asked_form=True) is is_doubted
+
+
+@pytest.mark.parametrize(
+    ("turns", "job", "endings"),
+    [
+        (["-", "-"], {}, ["no-change", "asked"]),
+        (["-"], {"is_last": True}, ["asked"]),
+        (["-", "-"], FAILED_CHECK, ["no-change", "asked"]),
+        (["-", "red", "-", "-"], {}, ["no-change", "tests-failed", "tests-failed", "asked"]),
+    ],
+)
+async def test_second_attempt_without_a_needed_change_asks_in_the_words_of_the_agent(attempt, turns, job, endings):
+    attempt.repository.runs = {"red": "+a -b"}
+
+    results = [
+        await attempt.run(f"{work} exited Words {number}.", token=10 + number, **job)
+        for number, work in enumerate(turns, 1)
+    ]
+
+    assert [result.ending for result in results] == endings
+    assert list_questions(attempt) == [f"Words {len(turns)}."]
