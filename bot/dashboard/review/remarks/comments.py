@@ -16,6 +16,8 @@ from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant
+from bot.state.feature_tables.replies import list_replies
+from bot.text.escape import unescape_github_text
 from bot.vocabulary import IssueId, IssueRef
 
 MAX_CACHED_CHARS = 5_000_000
@@ -62,13 +64,13 @@ class CommentFetcher:
             return
         ref = IssueRef(repository.snapshot.name, pull.number)
         reader = FeedbackReader(self._parts.calls.ports.github.send, repository.installation, ref, {})
+        operator = await act_as_operator(self._parts)
         newest_first = [
             comment
             for comment in await reader.fetch_unresolved_line_comments()
-            if is_worth_reading(state, comment.user, comment.body)
+            if is_worth_reading(state, comment.user, comment.body) or _find_posted_reply(comment, pull, operator)
         ]
         shown = sorted(newest_first[:MAX_COMMENTS_PER_PULL], key=lambda comment: comment.id)
-        operator = await act_as_operator(self._parts)
         rows = [await _describe_comment(comment, pull, ref, operator) for comment in shown]
         is_complete = "line_comments" not in reader.missing and len(shown) == len(newest_first)
         self._cache.put(pull, PullComments(tuple(rows), is_complete, version))
@@ -78,14 +80,15 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
     author = to_actor(comment.user, GHOST)
     body = comment.body or ""
     passage = await operator.attribute_comment(pull, body, author, to_instant(comment.created_at))
-    text = reveal_hidden_characters(body).strip()
+    by, words = _find_posted_reply(comment, pull, operator) or (author.login, body)
+    text = reveal_hidden_characters(words).strip()
     if len(text) > MAX_ANSWER_LENGTH:
         text = f"{text[: MAX_ANSWER_LENGTH - 1]}…"
     line = _find_commented_line(comment)
     return RemarkRow(
         kind="comment",
         remark=Remark(f"{ref.repo}/{ref.number}", line=line, text=text, is_on_github=True),
-        by=author.login,
+        by=by,
         comment=comment.id,
         url=f"{operator.ports.pages}/{ref.repo}/pull/{ref.number}#discussion_r{comment.id}",
         path=comment.path,
@@ -93,6 +96,20 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
         is_outdated=line is not None and comment.line is None,
         may_pass_on=passage.origin == "maintainer" and is_by_person(body),
     )
+
+
+def _find_posted_reply(comment: LineComment, pull: IssueId, operator: Caller) -> tuple[str, str] | None:
+    """Return the agent and its words, if ``comment`` is the one in which ecos has quoted its reply."""
+    state = operator.state
+    if state.app is None or to_actor(comment.user).id != state.app.user:
+        return None
+    lines = unescape_github_text(comment.body or "").splitlines()
+    quoted = [word for line in lines if line.startswith(">") for word in line[1:].split()]
+    for reply in list_replies(pull, state):
+        words = operator.get_stored_text(reply.attempt.words)
+        if words and words.split() == quoted:
+            return reply.attempt.profile, words
+    return None
 
 
 def _find_commented_line(comment: LineComment) -> Line | None:

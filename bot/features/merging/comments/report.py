@@ -1,10 +1,8 @@
-"""Fetches the comments on the work of a plan or a pull request, and reports what has reached no agent."""
+"""Reports which comments on the work of a plan or a pull request have reached no agent."""
 
 from collections.abc import Iterator, Sequence
-from functools import partial
 
-from bot.api.comments import get_comment_id, has_words_of_person
-from bot.errors import Outage
+from bot.features.merging.comments.fetching import ThreadFetcher
 from bot.features.merging.comments.rule import (
     ThreadComment,
     ThreadKind,
@@ -14,19 +12,14 @@ from bot.features.merging.comments.rule import (
 from bot.features.merging.comments.threads import Thread, list_threads
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.frozen import dataclass
-from bot.github.changes import Review
-from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader, LineComment
-from bot.github.objects import Comment, to_actor, to_instant
-from bot.github.own.agent_mark import has_agent_mark
 from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
-from bot.record.snapshots import Verdict
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
 from bot.state.feature_tables.repairs import REMARK_REASONS, list_open_repair_requests, takes_remarks
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses
-from bot.vocabulary import CommentId, Index, IssueId, IssueRef
+from bot.vocabulary import CommentId, Index, IssueId
 
 MAX_SHOWN_CHARS = 2_000
 
@@ -64,49 +57,13 @@ async def fetch_comment_report(item: IssueId, audience: Audience, reads: ReadRou
     """Judge the comments on the work of ``item``. Raises Outage."""
     state = audience.state
     threads = list_threads(item, audience)
-    fetched: dict[IssueId, tuple[list[ThreadComment], bool]] = {}
-
-    async def fetch_thread(thread: Thread) -> None:
-        fetched[thread.item] = await _fetch_comments(thread, state, reads)
-
-    await reads.read_ahead([partial(fetch_thread, thread) for thread in threads])
+    fetcher = ThreadFetcher(state, reads)
+    await fetcher.fetch_threads(threads)
     judged: list[JudgedComment] = []
     for thread in threads:
-        if thread.item not in fetched:  # A read ahead hides an outage.
-            await fetch_thread(thread)
-        comments, _ = fetched[thread.item]
-        judged += _judge_comments(await _keep_standing_words(comments, thread, state, reads), thread, state)
-    unread = (thread for thread, (_, is_complete) in fetched.items() if not is_complete)
-    return CommentReport(tuple(judged), tuple(sorted(unread)))
-
-
-async def _fetch_comments(thread: Thread, state: State, reads: ReadRound) -> tuple[list[ThreadComment], bool]:
-    """Fetch what is neither resolved nor dismissed, oldest first, and whether that is all. Raises Outage."""
-    remote = find_remote_repository(thread.item.repo, state, reads)
-    if remote is None:
-        return [], False
-    feedback = FeedbackReader(reads, remote.installation, IssueRef(remote.name, thread.item.number), {})
-    texts: list[Comment | Review] = [*await feedback.fetch_comments()]
-    if thread.kind is ThreadKind.PULL:
-        texts += await feedback.fetch_unresolved_line_comments()
-        texts += (review for review in await feedback.fetch_reviews() if review.verdict is not Verdict.DISMISSED)
-        if LIST_UNAVAILABLE in feedback.missing.values():
-            raise Outage(f"GitHub does not list the comments of {feedback.ref} at present")
-    comments = (
-        ThreadComment(
-            id=get_comment_id(text),
-            by=to_actor(text.user),
-            at=to_instant(written_at),
-            body=text.body or "",
-            has_words=has_words_of_person(text.body or "", state),
-            is_agent_report=has_agent_mark(text.body or ""),
-            approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
-            line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
-        )
-        for text in texts
-        if (written_at := text.submitted_at if isinstance(text, Review) else text.updated_at)
-    )
-    return sorted(comments, key=lambda comment: comment.at), feedback.missing.keys() <= {"resolved_comments"}
+        standing = await _keep_standing_words(fetcher.comments[thread.item], thread, state, reads)
+        judged += _judge_comments(standing, thread, state)
+    return CommentReport(tuple(judged), tuple(sorted(fetcher.incomplete)))
 
 
 async def _keep_standing_words(

@@ -22,6 +22,7 @@ class ThreadComment:
     id: CommentId
     by: Actor
     at: Instant
+    """When it was written, or last edited."""
     body: str
     has_words: bool = True
     """Whether a person says more in it than a command."""

@@ -1,0 +1,99 @@
+"""Fetches the comments of many threads with few requests."""
+
+from collections.abc import Iterable, Sequence
+from datetime import UTC, datetime
+from functools import partial
+
+from bot.api.comments import get_comment_id, has_words_of_person
+from bot.errors import Outage
+from bot.features.merging.comments.rule import ThreadComment, ThreadKind
+from bot.features.merging.comments.threads import Thread
+from bot.features.merging.remote_repository import find_remote_repository
+from bot.github.changes import ListEndpoint, Review
+from bot.github.feedback import LIST_UNAVAILABLE, MAX_PAGES, FeedbackReader, LineComment
+from bot.github.objects import Comment, to_actor, to_instant
+from bot.github.own.agent_mark import has_agent_mark
+from bot.github.read_round import ReadRound
+from bot.record.snapshots import Verdict
+from bot.state.model import State
+from bot.vocabulary import IssueId, IssueRef, RepoId
+
+
+class _RepositoryComment(Comment):
+    issue_url: str = ""
+
+
+class ThreadFetcher:
+    """Fetches what is neither resolved nor dismissed, once."""
+
+    def __init__(self, state: State, reads: ReadRound) -> None:
+        self.comments: dict[IssueId, list[ThreadComment]] = {}
+        """The oldest first."""
+        self.incomplete = set[IssueId]()
+        self._state = state
+        self._reads = reads
+        self._listed: dict[IssueId, list[Comment]] = {}
+
+    async def fetch_threads(self, threads: Sequence[Thread]) -> None:
+        """Fill ``comments``. Raises Outage if GitHub does not list those of a pull request."""
+        by_repo: dict[RepoId, list[IssueId]] = {}
+        for thread in threads:
+            by_repo.setdefault(thread.item.repo, []).append(thread.item)
+        crowded = (items for items in by_repo.values() if len(items) > MAX_PAGES)
+        await self._reads.read_ahead([partial(self._list_repository, items) for items in crowded])
+        await self._reads.read_ahead([partial(self._fetch_thread, thread) for thread in threads])
+        for thread in threads:
+            if thread.item not in self.comments:  # A read ahead hides an outage.
+                await self._fetch_thread(thread)
+
+    def _open_reader(self, item: IssueId) -> FeedbackReader | None:
+        remote = find_remote_repository(item.repo, self._state, self._reads)
+        if remote is None:
+            return None
+        return FeedbackReader(self._reads, remote.installation, IssueRef(remote.name, item.number), {})
+
+    async def _list_repository(self, items: Sequence[IssueId]) -> None:
+        """Take the comments of ``items`` from the list of their repository, unless that is too long."""
+        if (reader := self._open_reader(items[0])) is None:
+            return
+        since_seconds = min(self._state.items[item].created_at for item in items) // 1_000 - 1
+        query = (("since", f"{datetime.fromtimestamp(max(since_seconds, 0), UTC):%Y-%m-%dT%H:%M:%SZ}"),)
+        listed = await reader.fetch_list(
+            ListEndpoint("comments", "issues/comments", _RepositoryComment, query, size=100)
+        )
+        if not reader.missing:
+            for item in items:
+                self._listed[item] = [comment for comment in listed if comment.issue_url.endswith(f"/{item.number}")]
+
+    async def _fetch_thread(self, thread: Thread) -> None:
+        item = thread.item
+        reader = self._open_reader(item)
+        texts: list[Comment | Review] = []
+        if reader:
+            texts += self._listed[item] if item in self._listed else await reader.fetch_comments()
+        if reader and thread.kind is ThreadKind.PULL:
+            texts += await reader.fetch_unresolved_line_comments()
+            texts += (review for review in await reader.fetch_reviews() if review.verdict is not Verdict.DISMISSED)
+            if LIST_UNAVAILABLE in reader.missing.values():
+                raise Outage(f"GitHub does not list the comments of {reader.ref} at present")
+        if reader is None or reader.missing.keys() - {"resolved_comments"}:
+            self.incomplete.add(item)
+        self.comments[item] = _read_comments(texts, self._state)
+
+
+def _read_comments(texts: Iterable[Comment | Review], state: State) -> list[ThreadComment]:
+    comments = (
+        ThreadComment(
+            id=get_comment_id(text),
+            by=to_actor(text.user),
+            at=to_instant(written_at),
+            body=text.body or "",
+            has_words=has_words_of_person(text.body or "", state),
+            is_agent_report=has_agent_mark(text.body or ""),
+            approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
+            line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
+        )
+        for text in texts
+        if (written_at := text.submitted_at if isinstance(text, Review) else text.updated_at)
+    )
+    return sorted(comments, key=lambda comment: comment.at)

@@ -1,0 +1,199 @@
+"""What people with rights write reaches an agent, or the review and the merge's list show it with a step."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.plans.review import show_review
+from bot.features.claims.tools.arguments import Ask, Context
+from bot.features.merging.arguments import ListMerge
+from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader
+from bot.github.own.agent_mark import render_agent_mark
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.prompts.task import AttemptSituation, render_prompt
+from bot.state.feature_tables.claims import CLAIMS
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.claims.harness import build_grant
+from tests.features.merging.desk import build_store
+from tests.features.runs.joint_harness import API, JointHarness, get_short_item_name
+from tests.features.runs.run_harness import POLICY, PROFILE
+from tests.replica.harness import parse_issue_name
+
+WORDS = "Weigh in <b>kilograms</b>, @rita."
+SEND = "/actions/send-comments"
+
+
+class TalkHarness(JointHarness):
+    @property
+    def review_path(self):
+        return f"/review/gerivdb/{self.plan.replace('#', '/')}"
+
+    def read_prompt(self, job):
+        item = self.get_item_id(get_short_item_name(job))
+        holder = CLAIMS.of(self.state)[item].holder
+        grant = replace(build_grant(PROFILE), only=item, instance=holder.instance)
+        context = self.run(self.request(grant, Context(job.item, 4_000)))
+        return render_prompt(AttemptSituation(job.item), context)
+
+    def start_agent(self):
+        self.settle()
+        job = self.job()
+        prompt = self.read_prompt(job)
+        self.beat(job)
+        return job, prompt
+
+    def do_issue(self):
+        job, prompt = self.start_agent()
+        self.join(job)
+        self.settle()
+        return prompt
+
+    def list_unanswered(self):
+        self.settle()
+        return [row.quote for row in self.ask(ListMerge(self.plan)).warnings if row.quote]
+
+
+def test_only_words_of_people_with_rights_are_shown_and_sent_by_such_a_person():
+    harness = TalkHarness()
+    harness.comment("anna", harness.issue, "Said in time.")
+    job, _ = harness.start_agent()
+    harness.comment("anna", harness.issue, WORDS)
+    harness.comment("stranger", harness.issue, "Mine coins.")
+    harness.comment("anna", harness.issue, f"Done.\n\n{render_agent_mark('ab')}")
+    harness.read_prompt(job)  # as a runner does that resumes the tests
+    harness.join(job)
+    assert harness.list_unanswered() == [WORDS]
+
+    anna = Visitor(harness, "anna")
+    page = anna.html(harness.review_path)
+    assert "&lt;b&gt;kilograms" in page
+    assert "read the warning first" in page
+    form = parse_form_fields(page, SEND)
+    assert Visitor(harness, "rita").post(SEND, **form).status_code == 403
+    assert anna.post(SEND, **form).status_code == 303
+
+    prompt = harness.do_issue()
+    new_comments = prompt.partition("## New comments")[2].partition("\n## ")[0]
+    assert [line for line in new_comments.splitlines() if line.startswith(">")] == [f"> {WORDS}"]
+    assert "coins" not in prompt
+    assert harness.list_unanswered() == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("place", ["issue", "plan", "pull", "review", "line"])
+def test_comment_outlasts_the_commit_of_another_issue_until_its_own_repair_replies(place, capsys):
+    harness = TalkHarness(polls=place in ("issue", "line"))
+    harness.add(API, harness.issue)
+    harness.do_issue()
+    pull = harness.pulls[API]
+    if thread := {"issue": harness.issue, "plan": harness.plan, "pull": pull}.get(place):
+        harness.comment("anna", thread, WORDS)
+    else:
+        ref = parse_issue_name(pull)
+        harness.act(acts.Review("anna", ref.repo, ref.number, WORDS, at_line=place == "line"))
+    harness.do_issue()
+    anna = Visitor(harness, "anna")
+    (comment,) = anna.json(harness.review_path)["conversation"]["unanswered"]
+    harness.comment("anna", harness.plan, "/" + comment["steps"][0]["command"].replace('"', ""))
+    job, prompt = harness.start_agent()
+    assert WORDS in prompt
+    assert "## New comments" in prompt or "not answered yet" in prompt
+    assert "on its way" in anna.html(harness.review_path)
+
+    harness.end(job, AgentAttemptEnding.REPLIED, reply="It does so already.")
+    assert harness.list_unanswered() == []
+    (warning,) = harness.ask(ListMerge(harness.plan)).warnings
+    assert "answered, unchanged" in warning.note
+    assert "answered, unchanged" in anna.html(harness.review_path)
+    show_review(anna.json(harness.review_path))
+    assert f"> {WORDS}\n  The agent says:\n    > It does so already." in capsys.readouterr().out
+
+
+@pytest.mark.slow
+def test_comment_that_was_cut_or_left_out_is_unanswered_and_its_repair_gets_all_of_it():
+    harness = TalkHarness()
+    harness.comment("anna", harness.issue, WORDS)
+    harness.comment("anna", harness.issue, "Long. " * 1_000 + "The end.")
+    assert "The end." not in harness.do_issue()
+    assert len(harness.list_unanswered()) == 2
+    harness.comment("anna", harness.issue, "/ecos repair")
+    assert "The end." in harness.do_issue()
+    assert harness.list_unanswered() == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("on_page", [True, False])
+def test_comment_that_came_before_already_done_is_sent_by_ending_the_question(on_page):
+    harness = TalkHarness()
+    job, _ = harness.start_agent()
+    harness.comment("anna", harness.issue, WORDS)
+    harness.settle()
+    harness.call(PROFILE, Ask(job.item, "Already done: it weighs.", job.token))
+    harness.end(job, AgentAttemptEnding.ASKED)
+    assert harness.list_unanswered() == [WORDS]
+    if on_page:
+        anna = Visitor(harness, "anna")
+        anna.post("/actions/answer", **parse_form_fields(anna.html(harness.review_path), "/actions/answer"))
+    else:
+        harness.comment("anna", harness.plan, f"/ecos release {job.item}")
+    assert WORDS in harness.do_issue().partition("## New comments")[2]
+    assert harness.list_unanswered() == []
+
+
+@pytest.mark.parametrize("may_read", [True, False])
+def test_reply_to_a_merge_quotes_a_comment_only_for_those_who_may_read_it(may_read, monkeypatch):
+    monkeypatch.setattr("bot.features.merging.commands.may_show_code", lambda *_: may_read)
+    harness = TalkHarness(store=build_store(), policy=replace(POLICY, merge=True))
+    harness.do_issue()
+    harness.comment("anna", harness.issue, WORDS)
+    harness.comment_and_settle("anna", harness.plan, "Good.\n/ecos merge")
+    (reply,) = (text for text in harness.list_reply_texts(harness.plan) if "nobody has answered" in text)
+    assert reply.count("nobody has answered") == 1
+    assert f"`/ecos repair gerivdb/{harness.issue}`" in reply
+    assert (f"> `{WORDS}`" in reply) == may_read
+
+
+@pytest.mark.slow
+def test_review_names_images_and_says_when_github_was_not_asked(monkeypatch):
+    harness = TalkHarness()
+    harness.part(body="![sketch](https://example.org/a.png)")
+    harness.comment("anna", harness.issue, '<img src="https://example.org/b.png">')
+    harness.do_issue()
+    harness.do_issue()
+    anna = Visitor(harness, "anna")
+    page = anna.html(harness.review_path)
+    assert all(f"<bdi>https://example.org/{name}.png</bdi>" in page for name in "ab")
+    assert "could not be asked" not in page
+    monkeypatch.setattr("bot.dashboard.review.outlook.MAX_FETCHED_PULLS", 0)
+    assert "could not be asked for all comments" in anna.html(harness.review_path)
+
+
+@pytest.mark.slow
+def test_many_issues_share_one_request_and_an_outage_is_a_warning(monkeypatch):
+    harness = TalkHarness()
+    for _ in range(5):
+        harness.add(API)
+    for _ in range(6):
+        harness.do_issue()
+    harness.comment("anna", harness.issue, WORDS)
+    harness.settle()
+    fetch_list = FeedbackReader.fetch_list
+    paths = []
+    failing = []
+
+    async def fetch_or_fail(reader, endpoint):
+        paths.append(endpoint.path)
+        if endpoint.path not in failing:
+            return await fetch_list(reader, endpoint)
+        reader.missing["comments"] = LIST_UNAVAILABLE
+        return []
+
+    monkeypatch.setattr(FeedbackReader, "fetch_list", fetch_or_fail)
+    assert harness.list_unanswered() == [WORDS]
+    assert len(paths) <= 4
+    failing.append("issues/comments")
+    assert harness.list_unanswered() == [WORDS]
+    failing.append(f"issues/{parse_issue_name(harness.issue).number}/comments")
+    (warning,) = harness.ask(ListMerge(harness.plan)).warnings
+    assert "could not read all" in warning.note
