@@ -77,8 +77,8 @@ def list_secret_values(
     for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
         is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
         secret_values += extract_secrets_from_variables({previous_word if is_option_value else "": word})
-    if profile.reviewer_profile:
-        secret_values += list_secret_values(profile.reviewer_profile, runner_environment, ())
+    for other in filter(None, (profile.reviewer_profile, profile.predecessor, *profile.fallback_profiles)):
+        secret_values += list_secret_values(other, runner_environment, ())
     return secret_values
 
 
