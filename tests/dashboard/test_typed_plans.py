@@ -7,9 +7,14 @@ from html import escape
 import pytest
 
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE as ROUTE
+from bot.dashboard.web import Dashboard
+from bot.features.claims.barriers import find_runner_barrier
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.state.feature_tables.approvals import find_current_approval
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.vocabulary import Language
-from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
+from tests.features.awareness.needs_harness import view
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
@@ -86,3 +91,40 @@ def test_form_with_thousands_of_fields_is_refused():
     fields = {f"field{number}": "x" for number in range(3_000)}
 
     assert "This form is too long" in Visitor(AgentHarness(), "anna").post(ROUTE, **fields).text
+
+
+def test_sentence_without_planning_is_filed_once_and_given_to_agents():
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    issue_count = len(harness.world.store.issues)
+    form = preview(anna, text="thank @bob in Vault", no_plan="yes") | {"do": "start"}
+
+    (page,) = {anna.post(ROUTE, **form).headers["location"] for _ in range(2)}
+    harness.settle()
+
+    (issue,) = RUN_REQUESTS.of(harness.state)
+    assert len(harness.world.store.issues) == issue_count + 1
+    assert issue not in view(harness).work.masters
+    assert not OPEN_DRAFTS.of(harness.state)
+    assert find_runner_barrier(issue, harness.state) is None
+    assert find_current_approval(issue, harness.state).by.login == "anna"
+    assert "opens the review" in anna.html(page)
+
+
+@pytest.mark.guard
+def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was_shown():
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    ritas = Dashboard(replace(SETTINGS, operators=("rita",)), build_dashboard_parts(harness), b"key")
+    applied = harness.state.applied_index
+    start = {"no_plan": "yes", "do": "start"}
+    form = preview(anna, text="fix the typo in WAZAA", **start)
+
+    assert "without planning" not in Visitor(harness, "anna", ritas).html("/")
+    assert "Only the operator" in Visitor(harness, "anna", ritas).post(ROUTE, **form).text
+    assert "need write rights" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
+    assert "only one repository" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
+    for unseen in ({"text": "drop all in WAZAA"}, {"do": ""}, preview(anna, text=form["text"])):
+        assert "Start the agent" in anna.post(ROUTE, **form | unseen).text
+    assert "Propose issues" in anna.post(ROUTE, **form | {"do": "plan"}).text
+    assert harness.state.applied_index == applied

@@ -25,12 +25,14 @@ from bot.features.runs.arguments import Together
 from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
 from bot.features.split.comment import parse_proposal
+from bot.features.split.earlier_work.proposed import describe_proposed_waits
 from bot.orchestrator.inputs import name_lookup
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
 from bot.vocabulary import Language
 
+_NOT_APPROVED = "Nothing was approved. The proposal stays open for another `ecos approve`."
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
@@ -49,6 +51,8 @@ class _ProposedSplit:
     """The answer that is offered to whether the plan runs together, or None if there is no choice."""
     issues: tuple[str, ...]
     """A line for each issue that would be filed."""
+    waits: Sequence[str]
+    """What those issues will wait for outside their plan."""
     fault: CrewFault | None
     """Why no agent or model wrote the proposal."""
 
@@ -75,15 +79,15 @@ def approve_draft(
     is_person = shows_checks and has_terminal()
     if shows_checks and split.issues:
         print_safe_text("\n".join((f"The proposal for {split.plan} has these issues:", *split.issues)), err=True)
+    for wait in split.waits if shows_checks else ():
+        _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
         why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value)
         _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
-    with closing(PreflightClient(environment)) as client:
-        request = PreflightRequest(split.plan, test_bases=is_person)
-        preflight = client.check_work(request) if shows_checks else Preflight()
-        _show_preflight(preflight)
-        if is_person:
-            confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight))
+    if is_person and split.waits and not click.confirm("Approve it, and let it wait?", default=True, err=True):
+        raise UserMistake(_NOT_APPROVED)
+    if shows_checks:
+        run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person))
     if together is None and is_person and split.preselected is not None:
         _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
         together = click.confirm("Run its issues together?", split.preselected, err=True)
@@ -93,7 +97,18 @@ def approve_draft(
     return send_approval(environment, [split.draft])
 
 
-def confirm_base_tests(tests: Sequence[BaseTest], coming_results: Iterable[BaseTest]) -> None:
+def run_preflight(environment: Mapping[str, str], request: PreflightRequest, refusal: str = _NOT_APPROVED) -> None:
+    """Show the preflight. If it tests the bases, a person must accept bad results, or gets the error ``refusal``."""
+    with closing(PreflightClient(environment)) as client:
+        preflight = client.check_work(request)
+        _show_preflight(preflight)
+        if request.test_bases:
+            confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal)
+
+
+def confirm_base_tests(
+    tests: Sequence[BaseTest], coming_results: Iterable[BaseTest], refusal: str = _NOT_APPROVED
+) -> None:
     """Wait for those of ``tests`` that run, and ask if a result is bad or missing. Raises UserMistake after a no."""
     newest = {(test.profile, test.repository): test for test in tests}
     if any(test.is_running for test in tests):
@@ -107,7 +122,7 @@ def confirm_base_tests(tests: Sequence[BaseTest], coming_results: Iterable[BaseT
     is_skipped = any(test.is_running for test in newest.values())
     question = "Approve all the same?" if has_problem else "\nApprove without the results?"
     if (has_problem or is_skipped) and not click.confirm(question, default=not has_problem, err=True):
-        raise UserMistake("Nothing was approved. The proposal stays open for another `ecos approve`.")
+        raise UserMistake(refusal)
 
 
 def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _ProposedSplit | None:
@@ -125,12 +140,14 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
         if draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             return None
         audience = ledger.build_audience()
-        issues = parse_proposal(audience.words(draft.body) or "").issues
+        text = audience.words(draft.body) or ""
+        issues = parse_proposal(text).issues
         return _ProposedSplit(
             draft=candidates[0],
             plan=str(get_issue_ref(state, draft.item)),
             preselected=preselect_together(draft.item, audience.work),
             issues=tuple(f"  {issue.repository}: {collapse_whitespace(issue.title)}" for issue in issues),
+            waits=describe_proposed_waits(text, draft.item, audience),
             fault=draft.fault,
         )
 

@@ -31,6 +31,11 @@ OPTIONS = (
         default="",
         help="Let the coding agent of this profile read the code and plan. With none, no agent plans.",
     ),
+    click.Option(
+        ["--no-plan"],
+        is_flag=True,
+        help="File SENTENCE as one issue in one repository, and have an agent do it at once.",
+    ),
 )
 _WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
   ecos split "add dark mode to web and api"
@@ -46,11 +51,15 @@ def run_split(
     repositories: Sequence[str],
     yes: bool,
     agent: str,
+    no_plan: bool,
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
     if not words:
         return _ask_what_to_split("An argument is missing.")
-    options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes)
+    options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes, not no_plan)
+    if no_plan:
+        _require_only_sentence(words, agent)
+        return show_and_get_exit_code(split_sentence(environment, words, options), show_reply)
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
     if options.agent not in ("", NO_AGENT):
@@ -73,6 +82,17 @@ def run_split(
         return split_item(environment, (*words, *options.agent_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), show_reply)
+
+
+def _require_only_sentence(words: Sequence[str], agent: str) -> None:
+    _refuse_unknown_options(words[1:])
+    if agent:
+        raise UserMistake("Nothing was written: --agent chooses who plans, so it does not go with --no-plan")
+    if words[1:] or not is_sentence_argument(words[0]):
+        raise UserMistake(
+            "Nothing was written: --no-plan needs one sentence, all in quotes. "
+            "To give an agent an issue that exists, use `ecos run ITEM`"
+        )
 
 
 def _ask_what_to_split(problem: str) -> int:

@@ -30,6 +30,8 @@ class SplitOptions:
     repositories: tuple[str, ...]
     agent: str
     yes: bool
+    is_plan: bool = True
+    """False with ``--no-plan``."""
 
     @property
     def agent_words(self) -> tuple[str, ...]:

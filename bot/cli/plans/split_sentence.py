@@ -1,6 +1,7 @@
 """``ecos split SENTENCE``: has the bot open a master issue for a typed text, and waits for the proposed split.
 
-It first says which repositories are meant, and lets the person confirm or change them.
+It first says which repositories are meant, and lets the person confirm or change them. With ``--no-plan``, the
+text becomes one issue for an agent, so the checks of an approval come before that question.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -11,7 +12,8 @@ import click
 from bot.cli.client.checkout import find_github_host
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.targets import find_checkout_repository
-from bot.cli.output.formatting import print_safe_text
+from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.plans.approval import run_preflight
 from bot.cli.plans.drafting import CommandReply
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
@@ -20,6 +22,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview, split_repository_names
 from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.plan_files.typed_text import clean_typed_text
+from bot.features.preflight.report import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 
 _YES = ("y", "yes", "o", "oui")
@@ -33,9 +36,11 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
     """
     text = clean_typed_text(words[0])
     wish = words[1:]
-    typed = TypedPlan(text, options.repositories, _find_checkout(environment), options.agent)
+    typed = TypedPlan(text, options.repositories, _find_checkout(environment), options.agent, options.is_plan)
     confirmed = _agree_on_repositories(environment, typed, yes=options.yes)
     preview = confirmed.preview
+    if not preview.is_plan:
+        return _start_without_plan(environment, confirmed)
     is_repeated = (preview.draft or preview.is_filed) and not wish
     if preview.issue and is_repeated and not should_plan_again(environment, preview.issue, options):
         return _report_repetition(environment, preview.issue, preview.draft, options)
@@ -47,6 +52,17 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
     item = call_as_operator(environment, WRITE_TYPED, confirmed)
     print_safe_text(f"{item} is the master issue.", err=True)
     return request_split(environment, item, wish, options, source="your text")
+
+
+def _start_without_plan(environment: Mapping[str, str], confirmed: TypedPlanConfirmed) -> CommandReply:
+    item = call_as_operator(environment, WRITE_TYPED, confirmed)
+    if confirmed.preview.issue:
+        opening = f"{item} has this text already, so no other issue was filed."
+    else:
+        opening = f"{item} is filed, and a runner may take it."
+    why, review, merge = (shell_join((get_program_name(), command, item)) for command in ("why", "plan", "merge"))
+    steps = f"`{why}` says how far it is. Then `{review}` shows the result, and `{merge}` merges it."
+    return {"ok": True, "message": f"{opening}\n\n{steps}", "item": item}
 
 
 def _find_checkout(environment: Mapping[str, str]) -> str:
@@ -75,6 +91,9 @@ def _agree_on_repositories(environment: Mapping[str, str], typed: TypedPlan, *, 
         else:
             for sentence in _describe_preview(preview):
                 print_safe_text(sentence, err=True)
+            if not (preview.is_plan or wants_json()):
+                request = PreflightRequest(test_bases=has_terminal() and not yes, repository=preview.repositories[0])
+                run_preflight(environment, request, "Nothing was written.")
             if not (yes or has_terminal()):
                 require_confirmation("Go on?", "written")
             names = "yes" if yes else _ask("Go on? [y/N, or other repositories]")
@@ -95,7 +114,10 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     """Yield sentences that say what ecos will write where, who can read it, and which work it will not cover."""
     home, *others = preview.repositories
     yield f"Repositories: {', '.join(preview.repositories)}"
-    yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
+    if preview.is_plan:
+        yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
+    else:
+        yield f'ecos will file "{preview.title}" in {home}. An agent does it at once, starting from the default branch.'
     if preview.passed_over:
         yield f"Your text may also mean {', '.join(preview.passed_over)}. If so, add that to the repositories."
     if preview.is_public:

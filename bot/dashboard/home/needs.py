@@ -17,11 +17,13 @@ from bot.features.awareness.reviews import count_doubtful_issues
 from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.checks.issue_review import name_item
 from bot.features.merging.texts import describe_stage
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.vocabulary import DraftId, IssueId
+from bot.work.plan import find_contained_work
 
 MAX_ROWS_PER_GROUP = 50
 """The most rows that are shown for each kind of need."""
@@ -80,14 +82,23 @@ def group_plan_needs(plan: PlanPresenter) -> FoundNeeds:
     planned = {plan.master, *plan.rollup.open}
     plan_signals = list_need_signals(planned, audience)
     return group_needs(
-        plan.viewer, collect_needs(plan_signals, audience, plan.viewer.live, planned | find_open_pulls(plan))
+        plan.viewer, collect_needs(plan_signals, audience, plan.viewer.live, planned | _find_pulls(planned, audience))
     )
 
 
 def find_open_pulls(plan: PlanPresenter) -> set[IssueId]:
-    """Find the open pull requests among the plan's work, and those that solve it."""
-    audience = plan.audience
+    """Find the open pull requests among the plan's work, and those that solve it.
+
+    A plan that has only those of other work, for which it waits, has nothing to review.
+    """
     planned = {plan.master, *plan.rollup.open}
+    pulls = _find_pulls(planned, plan.audience)
+    if pulls and not _find_pulls({plan.master, *find_contained_work(plan.master, plan.audience.work)}, plan.audience):
+        return set()
+    return pulls
+
+
+def _find_pulls(planned: set[IssueId], audience: Audience) -> set[IssueId]:
     solving = {pull for item in planned for pull in audience.work.get_neighbours(item).closing_or_implementing_items}
     return {item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)}
 

@@ -163,6 +163,7 @@ class HomeActions(TypedDict):
     first_steps: FirstSteps
     plan_files: PlanFileOffers
     can_type_plan: bool
+    can_skip_planning: bool
     running: list[RunRow]
     paused: list[ProfileRow]
     base_tests: list[BaseTestNotice]

@@ -51,6 +51,7 @@ async def show_home(viewer: Viewer, request: Request) -> HomePage:
         first_steps=await add_buttons(cached["candidates"], viewer),
         plan_files=await offer_plan_files(viewer, parts),
         can_type_plan=await may_type_plan(viewer),
+        can_skip_planning=viewer.operates,
         running=await list_running_agents(viewer, parts),
         paused=await list_paused_profiles(viewer, parts),
         base_tests=await list_base_test_notices(viewer, parts),

@@ -21,6 +21,7 @@ from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.runs.service.requesting import is_plan
+from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.texts import TurnDescription, describe_turn
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
@@ -38,6 +39,8 @@ from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
+
+_REVIEW_CAUSES = (TurnCause.REVIEW, TurnCause.CHECKS_PENDING)
 
 
 class ShownText(TypedDict):
@@ -76,6 +79,9 @@ class IssuePage(ShownText):
     pull_request: ClosingPullRow | None
     run: RunRow | None
     attempts: list[AttemptRow]
+    awaits_review: bool
+    opens_review: bool
+    """Whether the viewer has just started the issue, so that the page gives way to the review once that is due."""
 
 
 async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
@@ -99,11 +105,14 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     details = await describe_run(viewer, parts, item) if item in AGENT_RUNS.of(audience.state) else None
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
+    turn = await run_in_thread(_describe_turn, viewer, item)
     return {
         **_describe_text(viewer, item, with_note=False),
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
-        "turn": await run_in_thread(_describe_turn, viewer, item),
+        "turn": turn,
+        "awaits_review": turn is not None and turn["cause"] in _REVIEW_CAUSES,
+        "opens_review": request.query.get("then") == "review" and work.is_open(item),
         "is_plan": item in work.masters,
         "can_be_closed": is_finished_plan(item, work),
         "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
@@ -204,6 +213,12 @@ def _list_own_change_requests(viewer: Viewer, pull: IssueId) -> list[str]:
 
 _ISSUE_ROUTE = "/issues/{owner}/{repo}/{number:int}"
 PAGES = (
-    Page(_ISSUE_ROUTE, message("Issue"), "issue/page.html", _show_issue),
+    Page(
+        _ISSUE_ROUTE,
+        message("Issue"),
+        "issue/page.html",
+        _show_issue,
+        live_while=lambda page: not (page["opens_review"] and page["awaits_review"]),
+    ),
     Page(f"{_ISSUE_ROUTE}/approve", message("Issue"), "issue/approve.html", _show_text_to_approve, live=False),
 )

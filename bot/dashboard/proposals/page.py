@@ -26,6 +26,8 @@ from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
 from bot.features.drafts.texts import can_be_approved, describe_activity
 from bot.features.split import comment
 from bot.features.split.approval import is_split_stale, list_issue_mistakes
+from bot.features.split.earlier_work.proposed import describe_proposed_waits
+from bot.features.split.earlier_work.waits import remove_waits
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.planner_choice import choose_planning_profile, has_planner
 from bot.features.split.texts import TEXTS
@@ -63,6 +65,8 @@ class DraftPage:
     problems: Sequence[Problem]
     together: bool | None = None
     preflight: PreflightCard | None = None
+    waits: Sequence[str] = ()
+    """What the ticked issues will wait for outside their plan."""
     offers_adoption: bool = False
     html: str = ""
     """The whole text, or of a split the introduction."""
@@ -145,6 +149,7 @@ async def describe_draft(
         await run_in_thread(_add_saved_split, page, text, parts.pages),
         editor=await run_in_thread(build, text, draft.item, readers, typed),
         preflight=await describe_preflight(viewer, draft.item, parts),
+        waits=await run_in_thread(describe_proposed_waits, text, draft.item, viewer.audience),
         offers_adoption=should_offer_adoption(draft.item, viewer, parts),
         problems=problems or await run_in_thread(_list_problems, draft, parts.state, readers),
         revision=find_revision(name, parts.state),
@@ -178,7 +183,7 @@ def _describe_writing(draft: Draft, viewer: Viewer, parts: BotParts) -> Writing:
 def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
     """Add to ``page`` the introduction of a split, what an approval would file, and what gets no issue."""
     proposal = comment.parse_proposal(text)
-    introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
+    introduction = remove_waits(re.split(r"\n- \[|\n### ", text, maxsplit=1)[0])
     for language in Language:  # The page has a field for wishes.
         introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
     needs = inherit_needs({issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs)

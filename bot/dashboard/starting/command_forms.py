@@ -20,13 +20,13 @@ def format_form_key(profile: str, repository: str) -> str:
 
 
 async def handle_command_buttons(viewer: Viewer, request: Request) -> None:
-    """Save the edited commands, and do what the pressed button says. The one without a name accepts the offer."""
+    """Save the edited commands, and do what the pressed button says."""
     _require_service(viewer, request)
     await save_edited_commands(viewer, request)
     form = request.form
-    action, _, key = form.get("commands", "").partition(":")
+    action, _, key = form.get("commands", "offer").partition(":")
     profile, _, repository = key.partition(":")
-    if not action:
+    if action == "offer":
         await _accept_offer(viewer, request, form.get("untested", "").split(), form.get("test_offer", ""))
     elif action == "add":
         await _accept_offer(viewer, request, [repository], form.get(f"addition-version:{key}", ""))

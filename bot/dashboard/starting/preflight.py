@@ -43,12 +43,14 @@ class PreflightPage(TypedDict):
     preflight: PreflightCard | None
 
 
-async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotParts) -> PreflightCard | None:
-    """Check ``plan`` or all work, and return the data for ``preflight/card.html``. Only an operator gets any."""
+async def describe_preflight(
+    viewer: Viewer, plan: IssueId | None, parts: BotParts, *, repository: str | None = None
+) -> PreflightCard | None:
+    """Check ``plan``, ``repository`` or all work, for ``preflight/card.html``. Only an operator gets any data."""
     if not viewer.operates or parts.preflight is None:
         return None
     operator = await act_as_operator(parts)
-    request = PreflightRequest(str(operator.format_item_name(plan)) if plan else None)
+    request = PreflightRequest(str(operator.format_item_name(plan)) if plan else None, repository=repository)
     preflight = await parts.preflight.check_work(replace(operator, sees=viewer.sees), request)
     if not preflight.repositories:
         return None
@@ -60,7 +62,7 @@ async def describe_preflight(viewer: Viewer, plan: IssueId | None, parts: BotPar
     lacking = {planned.repository for planned in local if not planned.test}
     untested = [row.subject for row in preflight.findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # An offer reads a repository's manifests, which is too much for all repositories with work.
-    tested = {planned.repository for planned in local if plan and planned.test}.difference(untested)
+    tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
     offer, *additions = await asyncio.gather(
         _fetch_offer(untested, parts), *(_fetch_offer([name], parts) for name in sorted(tested))
     )

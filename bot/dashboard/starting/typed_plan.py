@@ -1,7 +1,8 @@
 """Handles the box that takes a sentence or a pasted plan.
 
 The first submission shows what ecos would write, and for which repositories. The second writes it, unless the
-person has changed something. Each answer has the box again, with what was typed.
+person has changed something. Each answer has the box again, with what was typed. Without planning, the second
+one is the approval, so the first also shows the preflight.
 """
 
 import asyncio
@@ -9,13 +10,18 @@ from typing import TypedDict
 
 import structlog
 
-from bot.dashboard.page import BotParts, FormPage, Request, Viewer
+from bot.dashboard.page import BotParts, Forbidden, FormPage, Request, Viewer
+from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
+from bot.dashboard.starting.command_rows import restore_edited_commands
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS
+from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import list_open_drafts
 from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview, split_repository_names
+from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.service.starting import start_without_plan
 from bot.features.plan_files.service.typed import prepare_typed_plan
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
 from bot.features.split.names import can_file_issues
@@ -27,10 +33,10 @@ TYPED_PLAN_ROUTE = "/actions/new-plan"
 MAX_ROLE_LOOKUPS = 10
 """The most roles that the home page asks GitHub for, to decide whether it shows the box."""
 _NOT_WRITTEN_TEXT = message(
-    "The master issue could not be written. Check that the repository has issues turned on, and try again."
+    "The issue could not be written. Check that the repository has issues turned on, and try again."
 )
 _REFUSAL_TEXTS = {
-    FileRefusalReason.NO_RIGHT: message("You need write rights in the repository of the master issue:"),
+    FileRefusalReason.NO_RIGHT: message("You need write rights in the repository of the issue:"),
     FileRefusalReason.NO_TEXT: message("Say what you want in a few words, or paste a plan."),
     FileRefusalReason.TOO_LARGE: message(
         "A sentence can have 4,000 characters, and a plan of several lines 100,000. Shorten this text."
@@ -41,9 +47,13 @@ _REFUSAL_TEXTS = {
         "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
     ),
     FileRefusalReason.PRIVATE_NAME: message(
-        "The master issue would be public, and your text names a private repository. "
+        "The issue would be public, and your text names a private repository. "
         "Leave the name out, or choose that repository too:"
     ),
+    FileRefusalReason.SEVERAL_REPOSITORIES: message(
+        "Without planning, an agent changes only one repository. Have it planned, or choose one of these:"
+    ),
+    FileRefusalReason.ISSUE_TOO_LONG: message("This is too long for one issue. Shorten it, or have it planned."),
     FileRefusalReason.NO_WORK: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_WORK],
     FileRefusalReason.TOO_MANY_ISSUES: SPLIT_REFUSAL_TEXTS[FileRefusalReason.TOO_MANY_ISSUES],
 }
@@ -55,6 +65,8 @@ class TypedPlanPage(TypedDict):
     known: list[str]
     """The repositories that can be chosen."""
     preview: TypedPlanPreview | None
+    is_plan: bool
+    preflight: PreflightCard | None
     shown: str
     """The hash of what the preview shows."""
     error: str
@@ -74,7 +86,10 @@ async def may_type_plan(viewer: Viewer) -> bool:
 async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
     """Show what the typed text would become, or have it split and return the path of its proposal."""
     names = split_repository_names(request.form.get("repositories", ""))
-    typed = TypedPlan(request.form.get("text", ""), names)
+    is_plan = "no_plan" not in request.form or request.form.get("do") == "plan"
+    typed = TypedPlan(request.form.get("text", ""), names, is_plan=is_plan)
+    if not (is_plan or viewer.operates):
+        raise Forbidden(message("Only the operator may start agents."))
     try:
         # The second click of a double click waits here, and then finds the issue and its draft.
         async with request.parts.get_shared(_create_lock):
@@ -103,6 +118,8 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
     home = preview.repositories[0]
     if not (await viewer.role(file.target)).is_at_least(REQUIRED_PERMISSION):
         raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write rights", home)
+    if not typed.is_plan:
+        return await _check_or_start(viewer, request, typed, file, preview)
     if request.form.get("shown") != hash_text(preview.terms):
         return _show_box(viewer, typed, preview=preview)
     item = await write_master_issue(calls, viewer.user, file)
@@ -112,11 +129,35 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
     return f"/drafts/{splits[-1]}" if splits else f"/issues/{home}/{item.number}"
 
 
+async def _check_or_start(
+    viewer: Viewer, request: Request, typed: TypedPlan, file: PlanFile, preview: TypedPlanPreview
+) -> str | FormPage:
+    """Save the test commands. Then start the agent if that button was pressed, or else show the preflight."""
+    assert viewer.user is not None
+    parts = request.parts
+    form = request.form
+    home = preview.repositories[0]
+    save_commands = handle_command_buttons if "commands" in form else save_edited_commands
+    error = ""
+    try:
+        await save_commands(viewer, request)
+    except UserMistake as mistake:
+        error = str(mistake)
+    if not error and form.get("do") == "start" and form.get("shown") == hash_text(preview.terms):
+        item = await start_without_plan(parts.calls, viewer.user, file)
+        return f"/issues/{home}/{item.number}?then=review"
+    preflight = await describe_preflight(viewer, None, parts, repository=home)
+    if preflight and error:
+        preflight["repositories"] = restore_edited_commands(preflight["repositories"], form)
+    return _show_box(viewer, typed, preview=preview, preflight=preflight, status=400 if error else 200, error=error)
+
+
 def _show_box(
     viewer: Viewer,
     typed: TypedPlan,
     *,
     preview: TypedPlanPreview | None = None,
+    preflight: PreflightCard | None = None,
     status: int = 200,
     error: str = "",
     subject: str = "",
@@ -128,8 +169,11 @@ def _show_box(
         "repositories": ", ".join(preview.repositories if preview else typed.repositories),
         "known": sorted(str(state.repositories[repo].snapshot.name) for repo in known),
         "preview": preview,
+        "is_plan": typed.is_plan,
+        "preflight": preflight,
         "shown": hash_text(preview.terms) if preview else "",
         "error": error,
         "subject": subject,
     }
-    return FormPage("plan_files/typed.html", message("New plan"), data, status)
+    title = message("New plan") if typed.is_plan else message("Without planning")
+    return FormPage("plan_files/typed.html", title, data, status)

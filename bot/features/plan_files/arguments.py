@@ -81,6 +81,8 @@ class TypedPlan:
     """The repository of the terminal's folder, which is meant if no other is."""
     agent: str = ""
     """The value of ``--agent``."""
+    is_plan: bool = True
+    """If not, the text becomes one ordinary issue, which an agent does at once."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,11 +109,13 @@ class TypedPlanPreview:
     """Whether a split of it was approved."""
     passed_over: tuple[str, ...] = ()
     """The repositories whose name is in the text, but was taken for a common word."""
+    is_plan: bool = True
+    """If not, an ordinary issue takes the place of the master issue."""
 
     @property
     def terms(self) -> str:
-        """What a person agrees to: the text, its repositories, and whether it becomes public."""
-        return f"{self.version} {self.repositories} {self.is_public}"
+        """What a person agrees to: the text, its repositories, whether it becomes public, and is planned."""
+        return f"{self.version} {self.repositories} {self.is_public} {self.is_plan}"
 
 
 @dataclass(frozen=True, slots=True)

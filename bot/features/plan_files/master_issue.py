@@ -48,6 +48,8 @@ class PlanFile:
     """The repositories that a typed plan is meant for. Such a plan has no ``path``."""
     repetition: int = 0
     """How many closed master issues have the text of this typed plan."""
+    is_plan: bool = True
+    """If not, the typed text becomes an ordinary issue, without footer and mark."""
 
     @property
     def key(self) -> str:
@@ -108,6 +110,8 @@ def is_up_to_date(issue: MasterIssue, file: PlanFile, state: State, get_text: Ca
 
 def render_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
     """Render the description of a new master issue for ``file``, or the updated description of ``issue``."""
+    if not file.is_plan:
+        return file.plan.text
     repo = issue.item.repo if issue else file.target
     # As a quote, the footer belongs to no section of the plan.
     footer = _render_source_footer(file, repo, state, pages) if file.path else _render_typed_footer(file, state)

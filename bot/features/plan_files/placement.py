@@ -6,9 +6,11 @@ from difflib import get_close_matches
 from bot.features.plan_files.arguments import TypedPlan
 from bot.features.plan_files.master_issue import MAX_REPOSITORY_NAME_CHARS
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.earlier_work.mentions import list_repositories_meant_by_items
 from bot.features.split.names import can_file_issues, may_file_for_plan
 from bot.features.split.repositories import find_named_repositories, find_repository_words
 from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.plain import to_plain_line
@@ -51,6 +53,9 @@ def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State
         if default is None or named:
             raise _build_question("ecos cannot tell which repositories are meant")
         repos = [default]
+    if not typed.repositories:
+        readers = Audience(state, lambda _: None, "", state.repositories[_choose_home(repos, state)].snapshot)
+        repos += (repo for repo in list_repositories_meant_by_items(typed.text, readers) if repo in usable)
     home = _choose_home(repos, state)
     exposed = sorted(repo for repo in mentioned if not may_readers_know(state, repo, home))
     if exposed and _is_public(home, state):

@@ -19,6 +19,7 @@ class FileRefusalReason(Enum):
     TOO_MANY_ISSUES = auto()
     NO_REPOSITORY = auto()
     UNKNOWN_REPOSITORY = auto()
+    SEVERAL_REPOSITORIES = auto()
     PRIVATE_NAME = auto()
     NEEDS_MODEL = auto()
     ISSUE_MOVED = auto()

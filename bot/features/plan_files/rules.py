@@ -23,7 +23,9 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
+from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApproval
 from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -44,6 +46,8 @@ class PlanFileRead(FeatureInbound):
     body: TextId
     over: TextId | None = None
     """The description that ``body`` replaces. None means that a new issue with ``title`` is opened."""
+    is_plan: bool = True
+    """If not, the new issue is an ordinary one, for a sentence that is done without planning."""
 
 
 @kind("file-plan")
@@ -53,6 +57,8 @@ class FilePlan(Action):
     item: IssueId
     title: TextId
     body: TextId
+    run_by: Actor | None = None
+    """The operator who has typed the text for an agent. The issue is then an ordinary one."""
 
 
 def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decision:
@@ -65,7 +71,8 @@ def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decisio
     accepted = TerminalCommandAnswered(())
     state = situation.known
     if inbound.over is None:
-        return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
+        run_by = None if inbound.is_plan else inbound.by
+        return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body, run_by),))
     if inbound.item not in state.items:
         return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     return Decision((*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted))
@@ -106,18 +113,30 @@ async def _open_issue(task: WriteTask) -> WriteResult:
     return WritePerformed(search_result.status, already=True, details=Details(IssueFiled(min(search_result.body))))
 
 
-def _track_new_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Make the new issue a master issue at once, so that it does not look like work for agents."""
-    assert isinstance(pending.action, FilePlan)
-    if (filed := done.details.get(IssueFiled)) is not None:
-        TRACKED_MASTERS.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
+def _record_new_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+    """Make the new issue a master issue, or give it to agents. Any later, it would look like an agent's own issue."""
+    action = pending.action
+    assert isinstance(action, FilePlan)
+    if (filed := done.details.get(IssueFiled)) is None:
+        return
+    item = IssueId(action.item.repo, filed.number)
+    if action.run_by is None:
+        TRACKED_MASTERS.put(branch, item, True, index)
+        return
+    RUN_REQUESTS.put(branch, item, RunRequest(action.run_by, at=now), index)
+    if item not in EDITS.of(branch):
+        APPROVALS.put(branch, item, AgentWorkApproval(action.run_by, now), index)
 
 
-RECEIPT = ReceiptHandler(FilePlan, _track_new_issue)
+RECEIPT = ReceiptHandler(FilePlan, _record_new_issue)
 NEEDS = DecisionNeeds(_list_state_keys)
 LOG_DESCRIPTION = LogDescription(
     PlanFileRead,
-    lambda request, log: f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read",
+    lambda request, log: (
+        f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read"
+        if request.is_plan
+        else f"{request.by.login} asked for {log.quote_text(request.title)} without planning"
+    ),
 )
 WRITE = WriteKind(
     action=FilePlan,
@@ -127,7 +146,8 @@ WRITE = WriteKind(
     perform=_open_issue,
     settle=close_duplicate_issues,
     describe=lambda action, log: (
-        f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
+        f"open the {'issue' if action.run_by else 'plan'} {log.quote_text(action.title)} "
+        f"in {log.format_repository(action.item.repo)}"
     ),
     render=_attach_title_and_body,
 )

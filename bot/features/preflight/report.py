@@ -15,6 +15,8 @@ class PreflightRequest(Arguments, frozen=True):
     plan: str | None = None
     test_bases: bool = True
     """Whether to start the tests of the default branches."""
+    repository: str | None = None
+    """The only repository to check, for an issue that is about to be filed there."""
 
 
 class Problem(StrEnum):

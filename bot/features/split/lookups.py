@@ -34,6 +34,7 @@ from bot.features.split.code.readings import FileLookupRecords
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.dependency_check import advise_on_dependencies
 from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, PlanComments, fetch_discussion
+from bot.features.split.earlier_work.reading import MAX_NAMED_CHARS, NamedItemReader
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
@@ -164,6 +165,7 @@ class PlanSurroundings:
     skills: Sequence[str]
     items: Mapping[IssueId, object]
     """The items that may be the same work."""
+    named_items: Mapping[IssueId, object]
     comments: Sequence[PlanComment]
 
     def describe(self, covered_repos: Container[RepoId]) -> dict[str, object]:
@@ -173,6 +175,7 @@ class PlanSurroundings:
             **_list_destinations(destinations),
             "skills": self.skills,
             "existing_items": [row for item, row in self.items.items() if item.repo in covered_repos],
+            "named_items": [row for item, row in self.named_items.items() if item.repo in covered_repos],
             "maintainers_comments": self.comments,
         }
 
@@ -202,6 +205,7 @@ class SplitLookups(TextTrustChecker):
         self._knows_all_files_read = True
         self.code_tools = CodeTools(plan, context, self._build_audience)
         self._discussion: PlanComments | None = None
+        self._named_items: Mapping[IssueId, object] | None = None
         self._shown_item_ids: set[IssueId] = set()
 
     @property
@@ -299,6 +303,7 @@ class SplitLookups(TextTrustChecker):
         await self._fetch_repository_details()
         marked_proposal = await self.mend_paths(proposal)
         discussion = await self._fetch_comments(MAX_DISCUSSION_CHARS)
+        await self._fetch_named_items(brief)  # After a restart, this tells which diffs the crew has seen.
         texts = (brief.text, *(comment.text for comment in discussion.comments))
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
         findings = verify.LookupFindings(
@@ -339,6 +344,7 @@ class SplitLookups(TextTrustChecker):
             destinations=await self._fetch_destinations(),
             skills=verify.list_roster_skills(self._build_audience()),
             items=await self._summarize_items(candidates, MAX_LISTED_NAMES + MAX_OPEN_ITEMS),
+            named_items=await self._fetch_named_items(brief),
             comments=(await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
         )
 
@@ -383,6 +389,8 @@ class SplitLookups(TextTrustChecker):
                 return {"problems": await self.list_proposal_problems(proposal, brief)}
             if question.lookup is LookupKind.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
+            if question.lookup == "named_items":
+                return [*(await self._fetch_named_items(brief, int(question.argument))).values()]
             self._lookup_count += 1
             if self._lookup_count > MAX_LOOKUPS:
                 return {"error": "You have used all your lookups. Give your answer now."}
@@ -533,6 +541,19 @@ class SplitLookups(TextTrustChecker):
         if self._discussion is None and self._reads_code:
             self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
         return self._discussion or PlanComments()
+
+    async def _fetch_named_items(self, brief: Brief, max_chars: int = MAX_NAMED_CHARS) -> Mapping[IssueId, object]:
+        """Fetch once the items that the plan names. There are none unless the planner may read code."""
+        if self._named_items is None and self._reads_code:
+            self._named_items = await NamedItemReader(
+                brief=brief,
+                audience=self._build_audience(),
+                context=self._context,
+                trust=self,
+                code_tools=self.code_tools,
+                describe_item=self._describe_item,
+            ).read_items(min(max_chars, MAX_NAMED_CHARS))
+        return self._named_items or {}
 
     def _advise_on_problem(self, problem: ProposalProblem, covered_repos: Container[RepoId]) -> dict[str, str]:
         audience = self._build_audience()

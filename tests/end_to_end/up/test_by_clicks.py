@@ -302,3 +302,41 @@ async def test_link_without_the_secret_path_opens_its_page_until_the_sign_out(ch
         address = await up.says("Dashboard: ")
         browser = await asyncio.create_subprocess_exec("node", script, chromium, address, env=environment)
         assert await browser.wait() == 0
+
+
+@pytest.mark.long
+async def test_one_line_fix_is_merged_with_four_clicks_one_issue_and_one_start(chromium, laptop):
+    laptop.install("make", "exit 0")
+    laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
+
+    async with (
+        laptop.up("--yes", "--agent", AGENT) as up,
+        open_browser(chromium, await up.says("Dashboard: ")) as browser,
+    ):
+        # The first time also accepts the test command, and turns merging on.
+        laptop.scripts.hold_agents(is_held=True)
+        await browser.take(
+            ("audit", "box"),
+            ("textbox", "What do you want done", "Add a title in core"),
+            ("button", "Do it without planning"),
+            ("audit", "unplanned"),
+            ("button", "Use these test commands"),
+            ("audit", "accepted"),
+            ("button", "Start the agent"),
+            ("audit", "started"),
+        )
+        laptop.scripts.hold_agents(is_held=False)
+        await browser.take(("link", "Merge$"), ("button", "Turn merging on"), ("button", "Merge$"))
+        await up.until(lambda: not any(item.open for item in laptop.store.issues.values()))
+
+        typed = await browser.visit("", ("textbox", "What do you want done", "Fix the typo in core"))
+        await browser.take(("button", "Do it without planning"), ("button", "Start the agent"))
+        await up.says("/review/noor/core/4")
+        end = await browser.take(("link", "Merge$"), ("button", "Merge$"), ("text", "Merged 1 of 1"))
+
+    assert end.faults == []
+    assert end.clicks - typed.clicks == 4  # docs/dev/benchmarks.md gives this number.
+    assert [item.open for item in laptop.store.issues.values() if not item.branch] == [False, False]
+    (start,) = laptop.scripts.starts("noor/core#3")
+    assert "Fix the typo in core" in start.prompt
+    assert "make test" in start.prompt

@@ -159,3 +159,22 @@ def test_proposed_plan_leads_to_its_proposal_and_approve_leads_back():
     answer = anna.post("/actions/approve", **{key: form[key] for key in ("item", "draft", "version")})
 
     assert answer.headers["location"] == locate("masters", harness)
+
+
+def test_plan_that_waits_only_for_another_plan_names_that_work_and_needs_nobody():
+    night = play_night(WORKS[:1])
+    awaited = night.issues[0]
+    number = night.act(acts.OpenIssue("anna", parse_issue_name(awaited).repo, "Charts", "")).number
+    night.plan = f"{API}#{number}"
+    night.add(API, awaited)
+    night.settle()
+    night.ask(runs.Together(night.plan))
+    night.connect_runner()
+
+    stage = read_stage(night)
+
+    assert (stage.label, stage.is_held) == (f"Waits for {awaited}", False)
+    night.comment_and_settle("anna", night.plan, "/ecos track")
+    home = Visitor(night, "anna").html("/")
+    assert stage.label in home
+    assert f'"{locate("review", night)}"' not in home

@@ -244,3 +244,23 @@ async def test_preview_names_a_repository_that_was_taken_for_a_common_word(tmp_p
         _, said = await bench.split("let api accept a date, and use that in web")
 
     assert "Your text may also mean shop/api." in said
+
+
+@pytest.mark.slow
+async def test_no_plan_shows_the_preflight_and_files_one_issue_for_one_repository(tmp_path, capfd):
+    fix = "fix the typo in web"
+    async with open_shop(tmp_path, capfd) as bench:
+        bench.environment["HOME"] = str(tmp_path)
+        for arguments, words in (
+            ((SENTENCE, "--yes"), "this is for shop/web, shop/api"),
+            (("api#1", "--yes"), "ecos run ITEM"),
+            ((fix, "quickly", "--yes"), "all in quotes"),
+            ((fix, "--agent", "none", "--yes"), "chooses who plans"),
+            ((fix,), "No agent is running"),
+        ):
+            code, said = await bench.split(*arguments, "--no-plan")
+            assert (code, words in said, bench.list_own_issues()) == (1, True, []), said
+
+        assert "shop/web#1 is filed" in (await bench.split(fix, "--no-plan", "--yes"))[1]
+        assert "has this text already" in (await bench.split(fix, "--no-plan", "--yes"))[1]
+        assert ([issue.title for issue in bench.list_own_issues()], len(bench.store.comments)) == ([fix], 0)

@@ -48,11 +48,12 @@ def describe_plan_stage(plan: IssueId, finder: StageFinder, language: Language) 
     stage = STAGE_BY_CONDITION[condition]
     counts = position.counts
     next_path = _find_next_path(plan, position, finder.audience)
+    awaited = finder.audience.render_short_name(position.awaited) if position.awaited else ""
     return StageDescription(
         stage=stage,
         condition=condition,
         is_held=condition in HELD_CONDITIONS,
-        label=str(texts.label(condition=condition.value)),
+        label=str(texts.label(condition=condition.value, awaited=awaited)),
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts)),
         details=tuple(str(texts.details(stage=stage.value, counts=counts)).splitlines()),
         counts=counts,
@@ -62,7 +63,7 @@ def describe_plan_stage(plan: IssueId, finder: StageFinder, language: Language) 
 
 
 def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
-    item = position.merge or plan
+    item = position.merge or position.awaited or plan
     target = f"{audience.state.repositories[item.repo].snapshot.name}/{item.number}"
     match position.condition:
         case PlanCondition.PLANNING | PlanCondition.FILING:
@@ -73,6 +74,8 @@ def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -
             return "/runs"
         case PlanCondition.STANDS_STILL | PlanCondition.BRANCH_HARMED:
             return f"/masters/{target}#needs" if plan in audience.work.masters else "/"
+        case PlanCondition.AFTER_OTHER_WORK:
+            return f"/issues/{target}"
         case PlanCondition.REVIEW:
             return f"/review/{target}"
         case _:

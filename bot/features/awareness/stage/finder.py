@@ -150,6 +150,8 @@ class StageFinder:
         merge = self._find_merge_position(own_pulls, counts)
         if merge and merge.condition is not PlanCondition.MERGE_STOPPED:
             return merge
+        if awaited := self._find_awaited_item(contained, turns):
+            return proposal or PlanPosition(PlanCondition.AFTER_OTHER_WORK, counts, awaited=awaited)
         movers = {turn.mover for turn in turns}
         if movers & {Mover.AGENT, Mover.RUNNER}:
             return PlanPosition(PlanCondition.AT_WORK, counts)
@@ -161,6 +163,14 @@ class StageFinder:
         if counts.ready and not is_repair_held and plan not in self._turns.growing_plans:
             return PlanPosition(PlanCondition.REVIEW, counts)
         return proposal or PlanPosition(PlanCondition.STANDS_STILL, counts)
+
+    def _find_awaited_item(self, contained: Collection[IssueId], turns: Collection[Turn]) -> IssueId | None:
+        """Return an item outside a plan that its ``contained`` work waits for, if all of that is blocked."""
+        own_turns = [turn for turn in turns if turn.item in contained]
+        if any(turn.cause is not TurnCause.BLOCKED for turn in own_turns):
+            return None
+        awaited = {item for turn in own_turns for item in self._work.list_awaited_items(turn.item)}
+        return min((item for item in awaited.difference(contained) if item in self._state.items), default=None)
 
     def _find_merge_position(self, pulls: Collection[IssueId], counts: StageCounts) -> PlanPosition | None:
         """Return the position if the merge of one of ``pulls`` runs, or has stopped at its present commit."""

@@ -25,6 +25,8 @@ class PlanCondition(StrEnum):
     AT_WORK = "at-work"
     WAITING = "waiting"
     """No agent works, but the wait ends by itself."""
+    AFTER_OTHER_WORK = "after-other-work"
+    """All that is left waits for work outside the plan, which has its own turns."""
     STANDS_STILL = "stands-still"
     REVIEW = "review"
     MERGING = "merging"
@@ -42,6 +44,7 @@ STAGE_BY_CONDITION = {
     PlanCondition.FILING: PlanStage.WORK,
     PlanCondition.AT_WORK: PlanStage.WORK,
     PlanCondition.WAITING: PlanStage.WORK,
+    PlanCondition.AFTER_OTHER_WORK: PlanStage.WORK,
     PlanCondition.STANDS_STILL: PlanStage.WORK,
     PlanCondition.REVIEW: PlanStage.REVIEW,
     PlanCondition.MERGING: PlanStage.MERGING,
@@ -87,3 +90,5 @@ class PlanPosition:
     proposal: DraftId | None = None
     merge: IssueId | None = None
     """The plan or pull request whose request to merge runs or has stopped."""
+    awaited: IssueId | None = None
+    """The first item outside the plan that it waits for."""

@@ -13,8 +13,10 @@ from bot.features.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.plan_files.open_work import require_work
 from bot.features.plan_files.placement import place_typed_plan
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.service.starting import start_without_plan
 from bot.features.plan_files.service.writing import write_master_issue
 from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
+from bot.features.plan_files.unplanned import find_requested_issue, require_one_issue
 from bot.features.split.facts import SPLITS
 from bot.features.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -38,11 +40,12 @@ async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> 
 
 
 async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanConfirmed) -> str:
-    """Open the master issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
+    """Open the issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
     file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories)
     if preview.terms != confirmed.preview.terms:
         raise FileRefused("", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again")
-    return str(caller.format_item_name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
+    write = write_master_issue if file.is_plan else start_without_plan
+    return str(caller.format_item_name(await write(calls, DASHBOARD_OPERATOR, file)))
 
 
 async def prepare_typed_plan(
@@ -58,9 +61,15 @@ async def prepare_typed_plan(
     state = calls.replica.state
     placement = place_typed_plan(replace(typed, text=text), visible, state)
     home = placement.repos[0]
-    file, issue = _identify_plan(PlanFile(plan, "", home, None, None, given=placement.repos), calls)
+    file = PlanFile(plan, "", home, None, None, given=placement.repos, is_plan=typed.is_plan)
     is_planned = has_planner(calls.ports, typed.agent)
-    issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned)
+    issue_count = None
+    if file.is_plan:
+        file, issue = _identify_plan(file, calls)
+        issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned)
+    else:
+        require_one_issue(file, state)
+        issue = find_requested_issue(file, state, calls.ports.history.get_text)
     split = SPLITS.of(state).get(issue) if issue else None
     drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
 
@@ -76,6 +85,7 @@ async def prepare_typed_plan(
         passed_over=list_names(placement.passed_over),
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
+        is_plan=file.is_plan,
         is_one_issue=issue_count == 1,
         issue=str(get_issue_ref(state, issue)) if issue else None,
         draft=drafts[-1] if drafts else None,

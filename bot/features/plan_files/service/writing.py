@@ -96,7 +96,7 @@ async def _sync_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId
     existing_issue = find_issue()
     listed_before = _list_named_work(existing_issue.item, calls.replica.state) if existing_issue else set()
     if existing_issue is None:
-        await _open_issue(calls, by, file)
+        await open_issue(calls, by, file)
     if (issue := find_issue()) is None:
         raise Outage("ecos cannot read the file's master issue yet. Ask again in a minute")
     require_open_issue(issue, file, calls.replica.state)
@@ -136,8 +136,8 @@ def _has_file_version(issue: MasterIssue | None, file: PlanFile) -> bool:
     return issue is not None and issue.mark.version == file.plan.version
 
 
-async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
-    """Open the master issue and read it into the state at once, since a poll may take a minute to bring it."""
+async def open_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
+    """Open the file's issue and read it into the state at once, since a poll may take a minute to bring it."""
     filed = (await _submit_write_request(calls, by, file, None)).details.get(IssueFiled)
     assert filed is not None, "a new issue has a number"
     item = IssueId(file.target, filed.number)
@@ -146,7 +146,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     call = reader.build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
     fetched_issue = reader.read_item(await calls.ports.github.send(call))
     if fetched_issue is None or item in calls.replica.state.items:
-        return
+        return item
     title = calls.build_text(fetched_issue.title, item)
     body = calls.build_text(fetched_issue.body or "", item)
     written = ItemWritten(
@@ -159,6 +159,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     cause = f"call:{calls.salt().hex()}"
     await append_with_retry(calls.ports.log, codec.encode_as_proposal(Received(written), cause, (title, body)))
     await calls.replica.wait_until(lambda: item in calls.replica.state.items)
+    return item
 
 
 async def _submit_write_request(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | None) -> Done:
@@ -171,7 +172,7 @@ async def _submit_write_request(calls: Calls, by: Actor, file: PlanFile, issue: 
     item = issue.item if issue else IssueId(file.target, 0)
     title = calls.build_text(file.plan.title, item)
     body = calls.build_text(description, item)
-    request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None)
+    request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None, file.is_plan)
     cause, refusals = await calls.submit_and_await_decision(request, title, body)
     if refusals:
         raise FileRefused(file.path, FileRefusalReason.CHANGED, "its issue is gone")

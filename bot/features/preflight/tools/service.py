@@ -28,7 +28,7 @@ from bot.features.preflight.report import (
 from bot.features.preflight.rights import check_app_permissions, check_token_scopes
 from bot.features.preflight.tools.base_tests import BaseTestJobs
 from bot.features.preflight.tools.machine_checks import MachineChecks
-from bot.features.preflight.tools.repositories import list_work_repositories
+from bot.features.preflight.tools.repositories import list_work_repositories, resolve_repository
 from bot.features.preflight.tools.searches import CommandSearches
 from bot.features.preflight.tools.time_limit import run_quick_check
 from bot.features.runs import arguments as runs
@@ -86,14 +86,16 @@ class PreflightService:
         plan = caller.resolve_item(params.plan) if params.plan else None
         listing = await self._run_service.list_runs(caller, runs.List())
         state = caller.state
-        repos = list_work_repositories(caller, plan)
-        if plan is None:
-            repos = sorted({*repos, *await self._list_searched_repositories(caller)})
+        if params.repository:
+            repos = [*{resolve_repository(params.repository, state).id} & caller.sees]
+        else:
+            searched = [] if plan else await self._list_searched_repositories(caller)
+            repos = sorted({*list_work_repositories(caller, plan), *searched})
         profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
-        connected_names = self._find_connected_profiles(caller, plan)
+        connected_names = self._find_connected_profiles(caller, plan, is_new_issue=bool(params.repository))
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
-        expects_runner = plan or profiles or self.editor
+        expects_runner = plan or params.repository or profiles or self.editor
         if not (repos and expects_runner):
             return Preflight()
         agents = tuple(PlannedAgent(row.name, row.limits, row in connected) for row in connected or profiles)
@@ -138,12 +140,14 @@ class PreflightService:
         repositories = caller.state.repositories.items()
         return [repo for repo, known in repositories if repo in caller.sees and str(known.snapshot.name) in names]
 
-    def _find_connected_profiles(self, caller: Caller, plan: IssueId | None) -> set[str]:
+    def _find_connected_profiles(self, caller: Caller, plan: IssueId | None, *, is_new_issue: bool) -> set[str]:
         """Return the profiles of the connected runners, without those that were started for other work."""
         work = caller.build_work_model()
         profiles = set()
         for runner in self._run_service.collect_live_facts().runners:
             only_item = runner.plan or runner.issue
+            if only_item and is_new_issue:
+                continue
             if not (plan and only_item) or plan in (only_item, *find_contained_work(only_item, work)):
                 profiles.add(runner.profile)
         return profiles

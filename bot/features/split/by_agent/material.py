@@ -9,6 +9,7 @@ from urllib.parse import unquote
 from bot.crews.brief import Brief
 from bot.features.split.by_agent.neighbours import select_neighbours
 from bot.features.split.code.files import CodeFetcher
+from bot.features.split.earlier_work.mentions import list_repositories_meant_by_items
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.passages import footer
 from bot.features.split.repositories import find_named_repositories, list_plan_repositories
@@ -49,7 +50,10 @@ def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
     def resolve(name: str) -> RepoId | None:
         return resolve_repository_name(name, audience)
 
-    repos = list_plan_repositories(brief.target, f"{brief.title}\n\n{brief.text}", audience)
+    text = f"{brief.title}\n\n{brief.text}"
+    repos = list_plan_repositories(brief.target, text, audience)
+    if not brief.chosen_repositories:
+        repos += list_repositories_meant_by_items(text, audience)
     if source := find_source_file(brief.target, audience):
         repos.append(source.repo)
     if brief.wish:

@@ -1,0 +1,54 @@
+"""Says which typed texts can be done without planning, and finds the issue that has such a text. Pure."""
+
+from bot.features.plan_files.master_issue import PlanFile
+from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.plan_files.rules import FilePlan
+from bot.github.own.seal import find_seal
+from bot.record.text import TextLookup
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.model import State
+from bot.text.hidden_text import strip_hidden_text
+from bot.vocabulary import IssueId, ItemState
+
+
+def require_one_issue(file: PlanFile, state: State) -> None:
+    """Raise FileRefused unless one issue can hold the text, and its pull request all the work."""
+    if len(file.given) > 1:
+        names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in file.given)
+        raise FileRefused(
+            "",
+            FileRefusalReason.SEVERAL_REPOSITORIES,
+            f"without planning, an agent changes only one repository, and this is for {names}. "
+            "Leave out --no-plan, or choose one with --repository NAME",
+            names,
+        )
+    if file.plan.is_outline:
+        raise FileRefused(
+            "", FileRefusalReason.ISSUE_TOO_LONG, "this is too long for one issue. Shorten it, or leave out --no-plan"
+        )
+
+
+def find_requested_issue(file: PlanFile, state: State, get_text: TextLookup) -> IssueId | None:
+    """Return the open issue that was given to agents with exactly the text of ``file``, if there is one."""
+    wanted = file.plan.title, _strip_marks(file.plan.text)
+    for item in sorted(RUN_REQUESTS.of(state)):
+        issue = state.items.get(item)
+        if issue is None or item.repo != file.target or issue.state is not ItemState.OPEN or issue.body is None:
+            continue
+        if (get_text(issue.title), _strip_marks(get_text(issue.body) or "")) == wanted:
+            return item
+    return None
+
+
+def is_being_filed(file: PlanFile, state: State, get_text: TextLookup) -> bool:
+    """Return whether an earlier request to open an issue with the text of ``file`` still waits for GitHub."""
+    actions = (pending.action for pending in state.outbox.values() if pending.settle_at is None)
+    return any(
+        isinstance(action, FilePlan) and action.item.repo == file.target and get_text(action.body) == file.plan.text
+        for action in actions
+    )
+
+
+def _strip_marks(body: str) -> str:
+    seal = find_seal(body)
+    return strip_hidden_text(seal.strip_seal() if seal else body).strip()
