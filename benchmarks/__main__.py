@@ -102,7 +102,7 @@ def main() -> int:
         size = replace(size, repetitions=said.repetitions)
     if said.folder:
         size = replace(size, folder=said.folder)
-    size = replace(size, repository=said.repository)
+    size = replace(size, repository=said.repository, case=said.case)
     load, started = os.getloadavg()[0], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     measure = partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
     report = measure(size)
@@ -127,6 +127,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--repetitions", type=int, metavar="N")
     parser.add_argument("--folder", type=Path, help="where ledgers are written; a real disk")
     parser.add_argument("--repository", type=Path, help="a clone of a uv project, for commit-test")
+    parser.add_argument("--case", choices=whole_path.CASE_NAMES, help="run only this case of whole-path")
     parser.add_argument("--against", metavar="REVISION", help="run both in turn, and tell ratios")
     parser.add_argument("--tiny", action="store_true", help="only show that it runs")
     return parser.parse_args()

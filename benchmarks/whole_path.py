@@ -1,18 +1,22 @@
 """``whole-path``: a plan goes from ``ecos split`` to its last merge, beside a script that does the same with git.
 
 Agents and tests take almost no time, so what remains is ecos's own. The bot pauses between writes as it does on GitHub.
+Two more cases count what a one-line fix takes, and how well slow agents use three slots.
 """
 
 import asyncio
 import json
+import math
 import os
 import subprocess
 import sys
 import tempfile
 import time
 from collections import Counter
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -47,7 +51,7 @@ GLANCE_SECONDS = 0.1
 TEST = f"from glob import glob; assert not (glob('.gitmodules') and glob('issue-*')) or glob('{LIBRARY}/issue-*')"
 """The test of both repositories. Where the library is pinned, new work fails without the library's new work."""
 Issues = list[tuple[str, str]]
-"""The repository and the title of each issue. Each waits for the one before."""
+"""The repository and the title of each issue."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,56 +62,108 @@ class Case:
 
 
 CASES = (Case("plain"), Case("planner and reviewer", has_planner_and_reviewer=True), Case("pin", has_pin=True))
+SLOTS_CASE = Case("three slots", has_planner_and_reviewer=True)
+FIX_CASE = Case("one-line fix", has_planner_and_reviewer=True)
+CASE_NAMES = tuple(case.name for case in (*CASES, SLOTS_CASE, FIX_CASE))
+SLOTS = 3
+Measurement = Callable[[Lab, Rows], Coroutine[None, None, None]]
 
 
 def run(size: Size) -> dict[str, Any]:
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("critical"))
     issues = [(name, title) for name, titles in TITLES.items() for title in (titles[:1] if size.is_tiny else titles)]
     rows = Rows()
-    for case in CASES * size.repetitions:
+    measurements: dict[str, Measurement] = {
+        **{case.name: partial(_measure_plan, case, issues) for case in CASES},
+        SLOTS_CASE.name: partial(_measure_slots, [(LIBRARY, title) for _, title in issues], size.agent_seconds),
+        FIX_CASE.name: _measure_fix,
+    }
+    for name in ((size.case,) if size.case else CASE_NAMES) * size.repetitions:
         with (
             tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as folder,
             asyncio.Runner(loop_factory=new_event_loop) as loop,
         ):
-            loop.run(_measure_case(Path(folder), case, issues, rows))
+            loop.run(_measure_in_lab(Path(folder), measurements[name], rows))
     return {
         "name": "whole-path",
         "issues": len(issues),
-        "ecos": rows.table(case.name for case in CASES),
+        "ecos": rows.table(CASE_NAMES),
         "peers": rows.table(f"git, {case.name}" for case in CASES),
         "floor": {},
         "ratios": {
             f"ecos / git, {case.name}, {measure}": rows.ratio(case.name, f"git, {case.name}", measure)
             for case in CASES
+            if case.name in rows.samples
             for measure in COMPARED
         },
     }
 
 
-async def _measure_case(folder: Path, case: Case, issues: Issues, rows: Rows) -> None:
-    story = shop(LIBRARY, APP, policy={"master_issues": [PLAN], "merge": True, "share_code": [[f"{OWNER}/*"]]})
+async def _measure_in_lab(folder: Path, measure: Measurement, rows: Rows) -> None:
+    story = shop(LIBRARY, APP, policy={"merge": True, "share_code": [[f"{OWNER}/*"]]})
     async with run_lab(folder, story, Variant(timeouts=ReplicaTimeouts())) as lab:
-        _prepare_lab(lab, case, issues)
-        await lab.stage.rest()
-        await _file_issues(lab, case, issues)
-        async with lab.runner(PLAN, "--together", "--slots", "1", **_build_variables(lab)) as runner:
-            measures = await _measure_work(lab, runner, case, issues)
-            measures["merge_s"] = await _measure_merge(lab, runner)
-        _check_result(lab, case, issues)
-        starts = _count_starts(lab)
-        measures["starts_per_issue"] = starts.total() / len(issues)
-        rows.add(case.name, measures | {f"{role}_starts": starts[role] for role in ROLES})
-        urls = {name: lab.build_person_url(name) for name in TITLES}
-        rows.add(f"git, {case.name}", await asyncio.to_thread(_measure_git, lab, urls, case, issues))
+        await measure(lab, rows)
 
 
-def _prepare_lab(lab: Lab, case: Case, issues: Issues) -> None:
-    """Open the plan, and add the agent's profile and the pin."""
-    lab.person.merges = False
+async def _measure_plan(case: Case, issues: Issues, lab: Lab, rows: Rows) -> None:
+    """Measure a plan in which each issue waits for the one before."""
     phases = (f"## Phase {number}\n- [ ] {name}: {title}\n" for number, (name, title) in enumerate(issues, 1))
     lab.open(LIBRARY, "Sell gift cards", "\n".join(phases))
+    _prepare_lab(lab, case)
+    await lab.stage.rest()
+    await _file_issues(lab, case, issues)
+    async with lab.runner(PLAN, "--together", "--slots", "1", **_build_variables(lab)) as runner:
+        measures = await _measure_work(lab, runner, case, issues)
+        measures["merge_s"] = await _measure_merge(lab, runner)
+    _check_result(lab, case, issues)
+    measures["starts_per_issue"] = _count_starts(lab).total() / len(issues)
+    rows.add(case.name, measures | _measure_starts(lab))
+    urls = {name: lab.build_person_url(name) for name in TITLES}
+    rows.add(f"git, {case.name}", await asyncio.to_thread(_measure_git, lab, urls, case, issues))
+
+
+async def _measure_slots(issues: Issues, agent_seconds: float, lab: Lab, rows: Rows) -> None:
+    """Measure independent issues of one branch, with default limits, against slots that lose no time."""
+    lab.open(LIBRARY, "Sell gift cards", "\n".join(f"- [ ] #{number}" for number, _ in enumerate(issues, 2)))
+    for name, title in issues:
+        lab.open(name, title, f"Part of #1\n\nAcceptance criteria:\n\n- {title}")
+    _prepare_lab(lab, SLOTS_CASE, agent_seconds)
+    await lab.stage.rest()
+    await _run_command(lab, "track", PLAN)
+    async with lab.runner(PLAN, "--together", "--slots", str(SLOTS), **_build_variables(lab)) as runner:
+        work_seconds = (await _measure_work(lab, runner, SLOTS_CASE, issues))["s_per_issue"] * len(issues)
+        await _measure_merge(lab, runner)
+    _check_result(lab, SLOTS_CASE, issues)
+    shortest_seconds = math.ceil(len(issues) / SLOTS) * 2 * agent_seconds
+    measures = {"work_s": work_seconds, "shortest_s": shortest_seconds, "ratio": work_seconds / shortest_seconds}
+    rows.add(SLOTS_CASE.name, measures | _measure_starts(lab))
+
+
+async def _measure_fix(lab: Lab, rows: Rows) -> None:
+    """Count what a sentence without planning leaves on GitHub by its merge, and the starts of agents."""
+    title = f"Fix the typo in {LIBRARY}"
+    _prepare_lab(lab, FIX_CASE)
+    async with lab.runner(**_build_variables(lab)) as runner:
+        await _run_command(lab, "split", title, "--no-plan", "--yes")
+        await lab.until(lambda: _list_delivery_times(runner), runner, glance=GLANCE_SECONDS)
+        await lab.stage.rest()
+        await _measure_merge(lab, runner)
+        await lab.stage.rest()
+    _check_result(lab, FIX_CASE, [(LIBRARY, title)])
+    store = lab.stage.world.store
+    measures: Measures = {
+        "issues": sum(not item.branch for item in store.issues.values()),
+        "comments": len(store.comments),
+        "starts": _count_starts(lab).total(),
+    }
+    rows.add(FIX_CASE.name, measures | _measure_starts(lab))
+
+
+def _prepare_lab(lab: Lab, case: Case, agent_seconds: float = 0) -> None:
+    """Add the agent's profile and the pin."""
+    lab.person.merges = False
     (lab.folder / "starts").touch()
-    command = [sys.executable, "-I", "-S", instant_agent.__file__, str(lab.folder / "starts")]
+    command = [sys.executable, "-I", "-S", instant_agent.__file__, str(lab.folder / "starts"), str(agent_seconds)]
     profile = lab.profiles[PROFILE] = {"command": command, "test": [sys.executable, "-I", "-S", "-c", TEST]}
     if case.has_planner_and_reviewer:
         profile["reviewer"] = PROFILE
@@ -132,22 +188,23 @@ async def _measure_work(lab: Lab, runner: Runner, case: Case, issues: Issues) ->
     """Measure from the start of the first issue to the delivery of the last, and wait for the review of the plan."""
     folder_sizes = []
 
-    def list_delivery_times() -> list[int]:
-        return [event["at"] for event in runner.events if event.get("ending") == AgentAttemptEnding.PULL_REQUEST]
-
     def is_finished() -> bool:
         folder_sizes.append(_measure_folder_mb(lab.folder / MACHINE))
         is_reviewed = not case.has_planner_and_reviewer or "plan_reviewer" in _count_starts(lab)
-        return len(list_delivery_times()) == len(issues) and is_reviewed
+        return len(_list_delivery_times(runner)) == len(issues) and is_reviewed
 
     await lab.until(is_finished, runner, glance=5 * GLANCE_SECONDS)
     await lab.stage.rest()
     began_at = next(event["at"] for event in runner.events if event["event"] == "started")
     return {
-        "s_per_issue": (max(list_delivery_times()) - began_at) / 1000 / len(issues),
+        "s_per_issue": (max(_list_delivery_times(runner)) - began_at) / 1000 / len(issues),
         "folder_mb": _measure_folder_mb(lab.folder / MACHINE),
         "peak_folder_mb": max(folder_sizes),
     }
+
+
+def _list_delivery_times(runner: Runner) -> list[int]:
+    return [event["at"] for event in runner.events if event.get("ending") == AgentAttemptEnding.PULL_REQUEST]
 
 
 async def _measure_merge(lab: Lab, runner: Runner) -> float:
@@ -224,6 +281,11 @@ def _get_repo_id(lab: Lab, name: str) -> RepoId:
 
 def _count_starts(lab: Lab) -> Counter[str]:
     return Counter((lab.folder / "starts").read_text("utf-8").split())
+
+
+def _measure_starts(lab: Lab) -> Measures:
+    starts = _count_starts(lab)
+    return {f"{role}_starts": starts[role] for role in ROLES}
 
 
 def _measure_folder_mb(folder: Path) -> float:

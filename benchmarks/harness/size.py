@@ -39,6 +39,10 @@ class Size:
     """Tests in each report of ``comparison``."""
     repository: Path | None = None
     """The clone whose newest commit ``commit-test`` tests. Without one, it invents a project with one test."""
+    agent_seconds: float = 20.0
+    """How long a slow agent or reviewer of ``whole-path`` takes."""
+    case: str | None = None
+    """The only case of ``whole-path`` to run."""
     folder: Path | None = None
     is_tiny: bool = False
     """Whether ``--tiny`` chose this size. A comparison of revisions passes that flag on."""
@@ -66,6 +70,7 @@ TINY = Size(
     scanned=20,
     repositories=(2, 4),
     planned=6,
+    agent_seconds=0.2,
     reviewed=4,
     compared_tests=1_000,
     diffs=((2, 10), (2, 100), (10, 100)),

@@ -1,12 +1,13 @@
 """An agent that plans, writes and reviews at once: ``python instant_agent.py LOG``, with the prompt on standard input.
 
-Each start adds a line with its role to LOG.
+Each start adds a line with its role to LOG. With SECONDS after LOG, writing and reviewing an issue each take that long.
 """
 
 import json
 import os
 import re
 import sys
+import time
 from pathlib import Path
 
 
@@ -53,5 +54,8 @@ def _propose_issues(prompt: str) -> list[dict[str, object]]:
 
 
 if __name__ == "__main__":
+    role = answer_prompt(sys.stdin.buffer.read().decode())
     with Path(sys.argv[1]).open("a", encoding="utf-8") as log:
-        print(answer_prompt(sys.stdin.buffer.read().decode()), file=log)
+        print(role, file=log)
+    if sys.argv[2:] and role in ("author", "reviewer"):
+        time.sleep(float(sys.argv[2]))
