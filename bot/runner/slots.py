@@ -25,8 +25,9 @@ from bot.runner.disk.cleaning import FolderCleaner
 from bot.runner.disk.guard import DiskGuard
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
-from bot.runner.jobs.offers import offer_profile
+from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.profiles.fallbacks import FallbackRequests
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -70,7 +71,10 @@ class AgentRunner:
         """The slots whose request for work is answered at once, possibly with an attempt."""
         self._stopping = asyncio.Event()
         self._error: BaseException | None = None
-        self._base_watch = BaseBranchWatcher(parts, work_request.runner)
+        self._fallbacks = FallbackRequests(self._report_notice)
+        self._base_watches: dict[str, BaseBranchWatcher] = {}
+        """The watcher of each profile, since each has its own commands and its own waits."""
+        self._watch_bases()
         job_request = TakeJob(runner=work_request.runner, plan=work_request.plan, stays=not once)
         self._jobs = JobLoop(parts.bot, self, job_request, self._report_notice)
         self._is_doing_jobs = False
@@ -79,14 +83,14 @@ class AgentRunner:
         self._disk_guard = DiskGuard(parts, self._cleaner)
         self._takes_disk_space = False
         self._repositories_without_tests: set[str] = set()
-        self._dollar_warning = build_dollar_limit_warning(parts.profile)
+        self._dollar_warnings: set[str] = set()
         parts.bot.on_outage_change = self._report_connection_change
 
     @property
     def _is_busy(self) -> bool:
         return (
             any(self.attempts.values())
-            or self._base_watch.is_busy
+            or any(watch.is_busy for watch in self._base_watches.values())
             or self._is_doing_jobs
             or bool(self._slots_awaiting_answer)
         )
@@ -101,8 +105,13 @@ class AgentRunner:
         """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
         self._parts = dataclasses.replace(self._parts, profile=profile)
         self._work_request = replace(self._work_request, skills=work_request.skills, limits=work_request.limits)
-        self._base_watch.change_profile(profile)
-        self._dollar_warning = build_dollar_limit_warning(profile)
+        self._watch_bases()
+        self._dollar_warnings.clear()
+
+    def _watch_bases(self) -> None:
+        for profile in (self._parts.profile, *self._parts.profile.fallback_profiles):
+            watch = BaseBranchWatcher(self._parts, self._work_request.runner)
+            self._base_watches.setdefault(profile.name, watch).change_profile(profile)
 
     async def run(self) -> None:
         """Run the slots until the runner is stopped or, with ``once``, has no more work.
@@ -110,7 +119,7 @@ class AgentRunner:
         If the bot refuses the runner, this raises UserMistake or Misconfigured once all agents have ended.
         """
         if self._work_request.limits.dollars or self._work_request.limits.daily_dollars:
-            self._warn_of_dollar_limit()
+            self._warn_of_dollar_limit(self._parts.profile)
         self._set_slot_count(self._wanted_slots)
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
@@ -190,7 +199,7 @@ class AgentRunner:
             work_request = replace(work_request, limits=replace(work_request.limits, slots=0))
         elif shortage:
             work_request = replace(work_request, lacks_disk_space=True)
-        answer = await self._parts.bot.call_with_retry(NEXT, work_request)
+        answer = await self._fallbacks.ask_for_work(self._parts, work_request)
         self._takes_disk_space = answer.takes_disk_space
         can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
@@ -210,7 +219,11 @@ class AgentRunner:
         """
         if self._stopping.is_set() or self._disk_guard.lacks_room:
             return False
-        return await self._base_watch.retry_bases(answer.waiting)
+        has_recovered = False
+        for name, watch in [*self._base_watches.items()]:
+            waiting = [row for row in answer.waiting if (row.fallback or self._parts.profile.name) == name]
+            has_recovered |= await watch.retry_bases(waiting)
+        return has_recovered
 
     async def _do_last_jobs(self, answer: runs.NextResult) -> bool:
         """With ``once``, use a slot that has no issue for the jobs. Return whether there was one."""
@@ -236,12 +249,16 @@ class AgentRunner:
 
     async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Describe the profile for the loop of jobs."""
-        await end_abandoned_jobs(self._parts.folder, [self._parts.profile], self._parts.environment)
+        fallbacks = self._fallbacks.list_usable(self._parts.profile)
+        await end_abandoned_jobs(self._parts.folder, [self._parts.profile, *fallbacks], self._parts.environment)
         reviews_plans = not (self._work_request.issue or self._disk_guard.lacks_room)
-        return [offer_profile(self._parts.profile, reviews_plans=reviews_plans)]
+        return [
+            offer_profile(self._parts.profile, reviews_plans=reviews_plans),
+            *(offer_profile(fallback, FALLBACK_KINDS, reviews_plans=reviews_plans) for fallback in fallbacks),
+        ]
 
     def open_parts(self, profile: str) -> nullcontext[RunnerParts]:
-        return nullcontext(self._parts)
+        return nullcontext(self._fallbacks.get_parts(self._parts, profile))
 
     def _handle_no_work(self, answer: runs.NextResult) -> None:
         """Report why the runner is idle if the reason is new. With ``once``, stop the runner if nothing is
@@ -259,11 +276,15 @@ class AgentRunner:
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
+        parts = self._fallbacks.get_parts(self._parts, job.fallback)
+        profile = parts.profile
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
-            self._warn_of_dollar_limit()
-        profile = self._parts.profile
+            self._warn_of_dollar_limit(profile)
         self._warn_of_missing_tests(job.repository)
-        attempt = self.attempts[slot] = AttemptExecutor(self._parts, slot, job, self._set_slot_count)
+        if job.taken_over:
+            self._report_notice(f"{profile.name} continues the work of {job.taken_over[0]} on {job.item}")
+        resize = (lambda _: None) if job.fallback else self._set_slot_count  # The slots are the first profile's.
+        attempt = self.attempts[slot] = AttemptExecutor(parts, slot, job, resize)
         self._last_idle_reason = ""
         result = _RUNNER_STOPPED_RESULT
         try:
@@ -275,7 +296,7 @@ class AgentRunner:
         else:
             self.fault_count += result.ending in NOT_STARTED_ENDINGS
             if result.base:
-                self._base_watch.note_failure(result.base, profile)
+                self._base_watches[profile.name].note_failure(result.base, profile)
             await self._end_claim(attempt, result)
         finally:
             self.attempts[slot] = None
@@ -316,6 +337,7 @@ class AgentRunner:
         claimed.
         """
         last_request = replace(self._work_request, slot=slot, limits=replace(self._work_request.limits, slots=0))
+        last_request = self._fallbacks.add_to_request(self._parts.profile, last_request)
         with suppress(Outage):  # The outage was reported already, and a claim expires by itself.
             if job := (await self._parts.bot.call(NEXT, last_request)).job:
                 await self._run_attempt(slot, job)
@@ -350,11 +372,11 @@ class AgentRunner:
     def _report_connection_change(self, outage: Outage | None) -> None:
         self._report_notice(f"{outage}. Trying again." if outage else "ecos answers again.")
 
-    def _warn_of_dollar_limit(self) -> None:
+    def _warn_of_dollar_limit(self, profile: AgentLaunchProfile) -> None:
         """Warn once that a limit in dollars cannot stop this profile's agent, if that is so."""
-        if self._dollar_warning:
-            self._report_notice(self._dollar_warning)
-            self._dollar_warning = None
+        if (warning := build_dollar_limit_warning(profile)) and warning not in self._dollar_warnings:
+            self._report_notice(warning)
+            self._dollar_warnings.add(warning)
 
     def _warn_of_missing_tests(self, repository: str) -> None:
         """Warn once that the work in ``repository`` is not tested, if the profile has no test command for it."""

@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.errors import Misconfigured
 from bot.record.merge_tests import MergeTestOffer
-from bot.runner.profiles.recorded import load_recorded_profile
+from bot.runner.profiles.recorded import list_recorded_fallbacks, load_recorded_profile
 
 
 def list_local_offers(environment: Mapping[str, str], tell: Callable[[str], None]) -> tuple[MergeTestOffer, ...]:
@@ -15,7 +15,8 @@ def list_local_offers(environment: Mapping[str, str], tell: Callable[[str], None
     except Misconfigured:  # A server may have no home folder.
         return ()
     offers = []
-    for name in folder.list_recorded_profiles():
+    fallbacks = [profile.name for profile in list_recorded_fallbacks(folder, environment)]
+    for name in (*folder.list_recorded_profiles(), *fallbacks):
         try:
             if profile := load_recorded_profile(name, folder, environment):
                 patterns = profile.list_test_patterns()

@@ -29,6 +29,8 @@ MAX_SUMMARY_CHARS = 8_000
 """The number of characters of an agent's summary that the bot keeps for the review."""
 MAX_TEST_COMMANDS = 20
 """The number of test commands that the bot keeps for the review."""
+MAX_FALLBACKS = 5
+"""The number of profiles that can follow a runner's own."""
 
 HOLD_REASON_TEXTS = {
     "attempts": "its attempts are used up",
@@ -61,6 +63,7 @@ Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
 Output = Annotated[str, Meta(max_length=MAX_OUTPUT_CHARS)]
 Sources = tuple[Annotated[int, Meta(ge=1, le=2**53)], ...]
 """The ids of the siblings and private dependencies whose code an output may quote."""
+Skills = Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)]
 LimitName = Literal[
     "slots",
     "attempts",
@@ -152,6 +155,14 @@ class Together(Arguments, frozen=True):
     together: bool = True
 
 
+class Fallback(Struct, frozen=True, forbid_unknown_fields=True):
+    """A profile that continues the work which those before it could not finish."""
+
+    profile: ProfileName
+    limits: ProfileLimits = ProfileLimits()
+    skills: Skills = ()
+
+
 class Next(Arguments, frozen=True, omit_defaults=True):
     """Claim the next issue for a free slot of a runner."""
 
@@ -161,7 +172,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """The runner's name, which is the same after a restart, and different for each process."""
     slot: Annotated[int, Meta(ge=1, le=MAX_SLOTS)] = 1
     plan: Item | None = None
-    skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
+    skills: Skills = ()
     limits: ProfileLimits = ProfileLimits()
     """The limits of the profile's file, with the runner's ``slots``."""
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
@@ -179,6 +190,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """Whether the runner has too little room for a new attempt. An older bot refuses this field: see
     ``NextResult.takes_disk_space``.
     """
+    fallbacks: Annotated[tuple[Fallback, ...], Meta(max_length=MAX_FALLBACKS)] = ()
+    """The profile's fallback, that one's, and so on. Only the operator may name them. An older bot refuses them."""
 
 
 class JointBranchTarget(Struct, frozen=True, kw_only=True):
@@ -244,6 +257,12 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """The dropped issue whose revert has conflicts, which this repair resolves."""
     is_last: bool = False
     """Whether the issue's attempts or repairs are used up if this attempt fails."""
+    has_fallback: bool = False
+    """Whether another profile could go on after this attempt, even if it ``is_last``."""
+    fallback: str = ""
+    """The fallback that makes this attempt. It is empty for the runner's own profile."""
+    taken_over: tuple[str, str] | None = None
+    """The profile and the ending of the last attempt, if another profile of this runner made that."""
     is_last_today: bool = False
     """Whether the daily limit of attempts allows no further start of an agent, not even for a trivial task."""
     despite_base: bool = False
@@ -292,6 +311,8 @@ class WaitingRepository(Struct, frozen=True, kw_only=True):
     """How often the base has failed in a row."""
     is_due: bool
     """Whether it is time to try the base again, even without a new commit."""
+    fallback: str = ""
+    """The fallback that waits. It is empty for the runner's own profile."""
 
 
 class NextResult(Struct, frozen=True, kw_only=True):

@@ -64,6 +64,8 @@ class StartCalled(FeatureInbound):
     """The plan in whose joint run the issue begins."""
     basis: tuple[IssueId, ...] = ()
     """The unmerged issues of that joint run that the issue builds on."""
+    chain: tuple[str, ...] = ()
+    """The runner's profile and its fallbacks, if it has any. The agent of ``by`` is one of them."""
 
 
 @kind("beat-called")
@@ -143,6 +145,7 @@ class AttemptBegun(Fact):
     """The plan that the runner works on."""
     skills: tuple[str, ...] = ()
     """The skills that the runner has declared."""
+    chain: tuple[str, ...] = ()
 
 
 @kind("attempt-reported")
@@ -236,11 +239,12 @@ def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
         return Run(now)
     if run.need is None:
         return run
-    return replace(run, used=Usage(), need=None, pull=None if run.need is InterventionReason.REJECTED else run.pull)
+    pull = None if run.need is InterventionReason.REJECTED else run.pull
+    return replace(run, used=Usage(), used_by_others=(), need=None, pull=pull)
 
 
 def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
-    run = get_run_for_next_attempt(fact.item, branch, now)
+    run = get_run_for_next_attempt(fact.item, branch, now).continue_with(fact.attempt.profile, fact.chain)
     attempt = replace(fact.attempt, token=index)
     attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
@@ -327,8 +331,9 @@ def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now
         run,
         attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
         total=run.total + cost_change,
-        used=run.used + cost_change if counts_against_limit else run.used,
     )
+    if counts_against_limit:
+        run = run.change_used(fact.profile, lambda used: used + cost_change)
     AGENT_RUNS.put(branch, fact.item, run, index)
     account = get_profile_account(fact.profile, branch)
     day = max(account.day, now // DAY)
@@ -346,8 +351,8 @@ def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index
         run,
         attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
         total=_subtract_attempt(run.total, old_attempt),
-        used=_subtract_attempt(run.used, old_attempt),
     )
+    run = run.change_used(fact.profile, lambda used: _subtract_attempt(used, old_attempt))
     AGENT_RUNS.put(branch, fact.item, run, index)
 
 

@@ -16,7 +16,7 @@ from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.second_run import doubt_failures
 from bot.features.claims.repairs.tracking import record_pull_maker
 from bot.features.claims.rules import evaluate_work_call
-from bot.features.runs import joint_rules, push_rules
+from bot.features.runs import fallbacks, joint_rules, push_rules
 from bot.features.runs.facts import (
     AttemptBegun,
     AttemptCharged,
@@ -138,6 +138,8 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     is_slot_busy = any(other.slot == slot for other in budget.account.running)
     if is_slot_busy or budget.find_runner_obstacle(call.runner):
         return EMPTY_DECISION
+    if profile in call.chain[1:] and not fallbacks.has_free_slot(budget, call.runner):
+        return EMPTY_DECISION
     guard = StartGuard(budget, call.runner, call.closed, named_issue=call.plan)
     if guard.find_obstacle(item, call.joint, call.basis, is_repair=is_repair):
         return EMPTY_DECISION
@@ -147,7 +149,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     claim_call = WorkCalled(item, WorkCallVerb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claim_facts := evaluate_work_call(claim_call, state, now), WorkRefused):
         return EMPTY_DECISION
-    run = prepare_run(item, call.pull, state, now)
+    run = prepare_run(item, call.pull, state, now).continue_with(profile, call.chain)
     if need := budget.find_need_for_person(run, is_repair=is_repair):
         return _decide_question(call, need, call.by, item)
     number = run.attempts[-1].number + 1 if run.attempts else 1
@@ -175,7 +177,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     most_time, most_cost = budget.compute_allowance(run)
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     booking = replace(booking, shares_pull=shares_pull)
-    begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
+    begun = AttemptBegun(item, attempt, booking, call.plan, call.skills, call.chain)
     membership_facts = () if is_repair else joint_rules.decide_member_start(item, call.joint, call.basis, state)
     return Decision(
         (*(_adapt_repair_fact_to_runner(fact, run, state) for fact in claim_facts), begun, *membership_facts)
@@ -191,8 +193,8 @@ def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant)
     run = get_run_for_next_attempt(item, state, now)
     if pull is None:
         return run
-    turns = min(run.used.turns, count_failed_repairs(pull, state).turns)
-    return replace(run, used=replace(run.used, turns=turns))
+    turns = count_failed_repairs(pull, state).turns
+    return run.recount_turns(turns) if turns < run.used.turns else run
 
 
 def _adapt_repair_fact_to_runner(fact: Fact, run: Run, state: State) -> Fact:
@@ -315,7 +317,10 @@ def find_need_after_attempt(
         return None
     budget = build_budget(ended.profile, state, now, booking.declared)
     run = apply_attempt_end(run, ended, booking.turn, now)
-    return _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.turn)
+    need = _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.turn)
+    if need in fallbacks.USED_UP_LIMITS and fallbacks.has_fallback(booking, state, now):
+        return None  # If the fallback cannot take over after all, the next start asks.
+    return need
 
 
 def _doubt_failures(ended: AttemptEnded, state: State, now: Instant) -> tuple[Fact, ...]:

@@ -19,7 +19,7 @@ from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, is_credential
 from bot.errors import Misconfigured
-from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
+from bot.features.runs.arguments import MAX_FALLBACKS, MAX_NAMED_SIBLINGS
 from bot.github.writes.marker import hash_text
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -108,6 +108,12 @@ class AgentLaunchProfile:
     """The name of the profile that reviews this one's work. It is empty for none, and None without the key."""
     reviewer_profile: "AgentLaunchProfile | None" = None
     """The settings with which that reviewer starts. It has no reviewer itself."""
+    fallback: str = ""
+    """The name of the profile that continues the work which this one cannot finish."""
+    fallback_profiles: tuple["AgentLaunchProfile", ...] = ()
+    """The settings with which that fallback starts, then those of its fallback, and so on."""
+    predecessor: "AgentLaunchProfile | None" = None
+    """In the settings of a fallback, the profile whose work it continues."""
     folder: Path = _SHIPPED_PROFILES_FILE.parent
     """The folder of the file that defines this profile."""
 
@@ -129,7 +135,7 @@ class AgentLaunchProfile:
 
     def without_steps(self) -> "AgentLaunchProfile":
         """Return the profile without set-up and test commands, for a job that runs only the agent."""
-        return replace(self, setup=(), test=(), repositories={}, accepted={})
+        return replace(self, setup=(), test=(), repositories={}, accepted={}, predecessor=None)
 
     def get_siblings(self, repository: str) -> tuple[str, ...]:
         """Return the names of the repositories that are copied beside each workspace of ``repository``."""
@@ -171,30 +177,39 @@ class AgentLaunchProfile:
 
     def list_test_patterns(self) -> tuple[RepositoryPattern, ...]:
         """Describe which repositories have a test command, for a bot that must not learn the commands."""
-        names = [key for key in (*self.repositories, *self.accepted) if glob.escape(key) == key]
+        entries = self._list_repository_entries()
+        names = [key for key in (*dict(entries), *self.accepted) if glob.escape(key) == key]
         exact = ((name, self.test_commands_for(name)) for name in names)
         wildcards = (
             (key, self.test_commands_for(key))
-            for key, steps in reversed([*self.repositories.items()])
+            for key, steps in reversed(entries)
             if key not in names and (steps.test is not None or steps.setup is not None)
         )
         return tuple(
             RepositoryPattern(pattern, bool(commands), self.digest_commands_for(pattern))
-            for pattern, commands in (*exact, *wildcards, ("*", self.test))
+            for pattern, commands in (*exact, *wildcards, ("*", self.test_commands_for("*")))
         )
+
+    def _list_repository_entries(self) -> list[tuple[str, RepositorySteps]]:
+        inherited = AgentLaunchProfile._list_repository_entries(self.predecessor) if self.predecessor else []
+        return [*inherited, *self.repositories.items()]
 
     def _list_steps(self, repository: str) -> list[RepositorySteps]:
         """List the settings that apply to ``repository``, in order of precedence.
 
         The entry with its exact name comes first, then matching patterns (later ones before earlier ones),
-        then the profile's own commands, and last the proposed commands that the user has accepted.
+        then the profile's own commands. Without a test so far, those of a fallback's predecessor follow, or else the
+        proposed commands that the user has accepted.
         """
         name = repository.casefold()
         matching_keys = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
         matching_keys.sort(key=lambda key: key != name)
         applicable_steps = [self.repositories[key] for key in matching_keys]
         applicable_steps.append(RepositorySteps(self.setup or None, self.test or None, link=self.link, pin=self.pin))
-        if name in self.accepted and all(steps.test is None for steps in applicable_steps):
+        lacks_test = all(steps.test is None for steps in applicable_steps)
+        if lacks_test and self.predecessor:
+            applicable_steps += AgentLaunchProfile._list_steps(self.predecessor, repository)
+        elif lacks_test and name in self.accepted:
             applicable_steps.append(self.accepted[name])
         return applicable_steps
 
@@ -220,8 +235,12 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
     profiles = _add_chosen_reviewer(profiles, environment)
     accepted = load_accepted_tests(environment)
-    return {
+    profiles = {
         name: replace(profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles))
+        for name, profile in profiles.items()
+    }
+    return {
+        name: replace(profile, fallback_profiles=tuple(_resolve_fallbacks(profile, profiles)))
         for name, profile in profiles.items()
     }
 
@@ -248,13 +267,40 @@ def _resolve_reviewer(
     """Return the settings with which the reviewer of ``author`` starts, if it has one."""
     if not author.reviewer:
         return None
-    reviewer = replace(profiles[author.reviewer].without_steps(), reviewer="")
-    if reviewer.has_wrapper or not author.has_wrapper:
-        return reviewer
-    # The reviewer runs the author's code, which must not get out of its wrapper that way.
+    reviewer = replace(profiles[author.reviewer].without_steps(), reviewer="", reviewer_profile=None)
+    return _keep_wrapped(reviewer, author)
+
+
+def _keep_wrapped(profile: AgentLaunchProfile, author: AgentLaunchProfile) -> AgentLaunchProfile:
+    """Give ``profile`` the wrapper of ``author`` unless it has its own, since it runs the author's code."""
+    if profile.has_wrapper or not author.has_wrapper:
+        return profile
     return replace(
-        reviewer, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, folder=author.folder
+        profile, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, folder=author.folder
     )
+
+
+def _resolve_fallbacks(
+    first: AgentLaunchProfile, profiles: Mapping[str, AgentLaunchProfile]
+) -> Iterator[AgentLaunchProfile]:
+    """Yield the settings of the fallbacks of ``first``. Where one names no checks, its work gets those of the last."""
+    if not first.fallback:
+        return
+    second = _keep_wrapped(profiles[first.fallback], first)
+    if not second.test:
+        timeout = max(first.timeout, second.timeout)
+        second = replace(second, tests_first=first.tests_first or second.tests_first, timeout=timeout)
+    second = replace(
+        second,
+        predecessor=first,
+        reviewer=first.reviewer if second.reviewer is None else second.reviewer,
+        siblings=second.siblings or first.siblings,
+        skills=second.skills or first.skills,
+        folder=first.folder,
+    )
+    second = replace(second, reviewer_profile=_resolve_reviewer(second, profiles))
+    yield second
+    yield from _resolve_fallbacks(second, profiles)
 
 
 def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
@@ -302,6 +348,10 @@ def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -
             profile = _parse_profile(name, entry, profiles, mistakes)
             profiles[name] = replace(profile, folder=file.absolute().parent)
             _check_reviewer_exists(profile, entry, {*shipped, *entries})
+    for name, entry in entries.items():
+        if name in profiles and profiles[name].fallback:
+            with _collect_mistake(mistakes):
+                _check_fallback(name, dict(entry.iter_mapping(""))["fallback"], profiles, {*shipped, *entries})
     if mistakes:
         raise ConfigMistakes(mistakes)
     return profiles
@@ -314,6 +364,24 @@ def _check_reviewer_exists(profile: AgentLaunchProfile, entry: Entry, names: set
             f"there is no profile {quote_for_error(profile.reviewer)}: "
             f"take one of {', '.join(sorted(names))}, or false for no review"
         )
+
+
+def _check_fallback(name: str, setting: Entry, profiles: Mapping[str, AgentLaunchProfile], names: set[str]) -> None:
+    """Raise a mistake unless the fallback of the profile ``name`` exists, and the fallbacks after it come to an end."""
+    chain = [name, profiles[name].fallback]
+    if chain[1] not in names:
+        raise setting.build_mistake(
+            f"there is no profile {quote_for_error(chain[1])}: "
+            f"take one of {', '.join(sorted(names - {name}))}, or remove the line"
+        )
+    if chain[1] == name:
+        raise setting.build_mistake("a profile cannot be its own fallback: name another, or raise its attempts")
+    while chain[-1] not in chain[:-1] and chain[-1] in profiles and profiles[chain[-1]].fallback:
+        chain.append(profiles[chain[-1]].fallback)
+    if chain[-1] == name:
+        raise setting.build_mistake(f"the fallbacks go in a circle ({', '.join(chain)}): remove one of them")
+    if len(chain) > 1 + MAX_FALLBACKS:
+        raise setting.build_mistake(f"at most {MAX_FALLBACKS} fallbacks can follow each other: remove one of them")
 
 
 @contextmanager
@@ -342,7 +410,8 @@ def _parse_profile(
     settings = dict(entry.iter_mapping("{command: [my-agent, --yes]}"))
     earlier_mistake_count = len(mistakes)
     parent_name = settings.pop("extends").parse_choice(earlier_profiles) if "extends" in settings else name
-    profile = replace(earlier_profiles.get(parent_name, AgentLaunchProfile(name)), name=name)
+    # A fallback often extends the profile that names it, and would inherit its own name.
+    profile = replace(earlier_profiles.get(parent_name, AgentLaunchProfile(name)), name=name, fallback="")
     for key, value in settings.items():
         with _collect_mistake(mistakes):
             parsed_value = _PARSERS_BY_KEY[_validate_key(key, value, (*_PARSERS_BY_KEY, "extends"))](value)
@@ -487,8 +556,8 @@ def _parse_siblings(entry: Entry) -> tuple[str, ...]:
     return tuple(row.parse_name() for row in rows)
 
 
-def _parse_reviewer(entry: Entry) -> str:
-    """Parse the name of the reviewing profile. ``false`` turns off a reviewer that was inherited."""
+def _parse_profile_name(entry: Entry) -> str:
+    """Parse the name of another profile. ``false`` stands for none, even if one was inherited."""
     name = entry.parse_name()
     return "" if name.lower() == "false" else name
 
@@ -591,6 +660,7 @@ _PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "bubblewrap": _parse_bubblewrap,
     "wrapper": _parse_non_repository_command,
     "cleanup": _parse_non_repository_command,
-    "reviewer": _parse_reviewer,
+    "reviewer": _parse_profile_name,
+    "fallback": _parse_profile_name,
 }
 """The function that parses the value of each key of a profile."""

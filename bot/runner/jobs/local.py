@@ -14,7 +14,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
-from bot.runner.jobs.offers import offer_profile
+from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.recorded import load_local_profile
 
@@ -58,6 +58,7 @@ class LocalProfiles:
         chosen = [
             job.profile for job in waiting if job.is_personal and (job.obstacle or job.subject in self.own_subjects)
         ]
+        loaded: dict[str, AgentLaunchProfile] = {}
         for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(offers)]:
             own_jobs = [job for job in waiting if job.profile == name]
             try:
@@ -68,12 +69,17 @@ class LocalProfiles:
                 offers.append(OfferedProfile(name=name, fault=str(error)[:MAX_OUTPUT_CHARS]))
                 self._tell_of_fault([job for job in own_jobs if job.obstacle], error)
                 continue
-            self._offered[name] = profile
+            loaded[name] = profile
             if name in recorded:
                 offers.append(offer_profile(profile))
             else:
                 chosen_kinds = {job.kind for job in own_jobs if job.is_personal}
                 offers.append(offer_profile(profile, chosen_kinds))
+        for fallback in [other for name in recorded if name in loaded for other in loaded[name].fallback_profiles]:
+            if len(offers) < MAX_PROFILES_PER_RUNNER and all(offer.name != fallback.name for offer in offers):
+                loaded[fallback.name] = fallback
+                offers.append(offer_profile(fallback, FALLBACK_KINDS))
+        self._offered |= loaded
         await end_abandoned_jobs(self.folder, self._offered.values(), self.environment)
         return offers
 

@@ -11,6 +11,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs import kinds
 
 ALL_KINDS = tuple(module.name for module in pkgutil.iter_modules(kinds.__path__))
+FALLBACK_KINDS = ("merge_test", "pin", "pin_trial", "plan_review", "revert", "verdicts")
+"""The kinds of jobs that follow from pushed work. A fallback takes no others."""
 
 
 def offer_profile(
@@ -20,12 +22,12 @@ def offer_profile(
     return OfferedProfile(
         name=profile.name,
         kinds=tuple(job_kinds),
-        limits=_read_limits(profile),
+        limits=read_limits(profile),
         has_wrapper=profile.has_wrapper,
         patterns=profile.list_test_patterns(),
-        reviewer=OfferedReviewer(reviewer.name, _read_limits(reviewer), reviewer.has_wrapper) if reviewer else None,
+        reviewer=OfferedReviewer(reviewer.name, read_limits(reviewer), reviewer.has_wrapper) if reviewer else None,
     )
 
 
-def _read_limits(profile: AgentLaunchProfile) -> ProfileLimits:
+def read_limits(profile: AgentLaunchProfile) -> ProfileLimits:
     return msgspec.convert({**profile.limits}, ProfileLimits)

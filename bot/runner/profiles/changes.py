@@ -65,7 +65,7 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
     """
     keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "folder")
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
-    names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer"}
+    names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]
 
 
@@ -87,6 +87,9 @@ def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile
         )
     if old.has_wrapper and not new.has_wrapper:
         raise Misconfigured("the new one has no wrapper: restore it, or restart to run without one")
+    wrapped = {fallback.name for fallback in old.fallback_profiles if fallback.has_wrapper}
+    if any(fallback.name in wrapped and not fallback.has_wrapper for fallback in new.fallback_profiles):
+        raise Misconfigured("its fallback has lost its wrapper: restore it, or restart to run without one")
     if new != old:
         replace(parts, profile=new).check_programs()
     return new

@@ -1,6 +1,7 @@
 """Loads the profiles that runners have used on this machine, for the commands that work without a runner."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.errors import Misconfigured
@@ -15,13 +16,24 @@ def load_recorded_profile(name: str, folder: Folder, environment: Mapping[str, s
     """
     source = folder.read_profile_source(name)
     if source is None:
-        return None
+        return next((profile for profile in list_recorded_fallbacks(folder, environment) if profile.name == name), None)
     if source.path and not source.path.is_file():  # A pipe can be read only once.
         raise Misconfigured(f"{source.path}, which had the profile {name}, cannot be read again")
     profile = load_profile(name, source.path, environment)
     if source.has_wrapper and not profile.has_wrapper:
         raise Misconfigured(f"{name} has lost its wrapper: restore it, or restart its runner to run without one")
     return profile
+
+
+def list_recorded_fallbacks(folder: Folder, environment: Mapping[str, str]) -> list[AgentLaunchProfile]:
+    """List the fallbacks of the profiles that have run in ``folder``, except those that have had a runner too."""
+    names = folder.list_recorded_profiles()
+    fallbacks: dict[str, AgentLaunchProfile] = {}
+    for name in filter(folder.read_profile_source, names):
+        with suppress(Misconfigured):  # Whoever needs that profile reports it.
+            if first := load_recorded_profile(name, folder, environment):
+                fallbacks |= {profile.name: profile for profile in first.fallback_profiles if profile.name not in names}
+    return [*fallbacks.values()]
 
 
 def list_likely_profile_names(folder: Folder, environment: Mapping[str, str]) -> list[str]:

@@ -3,6 +3,7 @@
 ``features/runs`` writes the tables.
 """
 
+from collections.abc import Callable
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
@@ -184,11 +185,42 @@ class Run:
     total: Usage = Usage()
     """The usage of all attempts and reviews that have ended."""
     used: Usage = Usage()
-    """The usage since a person last allowed more."""
+    """The usage since a person last allowed more, without that in ``used_by_others``."""
     pull: IssueId | None = None
     """The runner's pull request, which ecos may not know yet."""
     need: InterventionReason | None = None
     """Why the run waits for a person. Read it with :func:`find_intervention_reason`."""
+    chain: tuple[str, ...] = ()
+    """The profile of the last attempt's runner and its fallbacks, if it has any."""
+    used_by_others: tuple[tuple[str, Usage], ...] = ()
+    """What the other profiles of a chain have used, since each has limits of its own."""
+
+    def continue_with(self, profile: str, chain: tuple[str, ...]) -> "Run":
+        """Return the run as the next attempt of ``profile`` finds it, whose runner has ``chain``."""
+        last = self.attempts[-1].profile if self.attempts else profile
+        others = dict(self.used_by_others)
+        is_hand_over = profile in others or {last, profile} <= {*chain, *self.chain}
+        if last == profile or not is_hand_over:
+            return replace(self, chain=chain)
+        used = others.pop(profile, Usage())
+        return replace(self, chain=chain, used=used, used_by_others=(*others.items(), (last, self.used)))
+
+    def change_used(self, profile: str, change: Callable[[Usage], Usage]) -> "Run":
+        """Return the run after ``change`` to the usage that counts against the limits of ``profile``."""
+        others = dict(self.used_by_others)
+        if profile not in others:
+            return replace(self, used=change(self.used))
+        return replace(self, used_by_others=tuple((others | {profile: change(others[profile])}).items()))
+
+    def recount_turns(self, turns: int) -> "Run":
+        """Return the run with only ``turns`` repairs counted, since the others succeeded or a person asked anew."""
+        others = tuple((name, replace(use, turns=min(use.turns, turns))) for name, use in self.used_by_others)
+        return replace(self, used=replace(self.used, turns=turns), used_by_others=others)
+
+    @property
+    def most_turns_used(self) -> int:
+        """The largest number of repairs that counts against one profile."""
+        return max([self.used.turns, *(use.turns for _, use in self.used_by_others)])
 
     @property
     def is_running(self) -> bool:
@@ -358,6 +390,12 @@ def is_claimed_by_runner(item: IssueId, state: State) -> bool:
     run = AGENT_RUNS.of(state).get(item)
     claim = CLAIMS.of(state).get(item)
     return bool(run and claim and any(attempt.token == claim.token for attempt in run.attempts))
+
+
+def are_in_one_chain(profile: str, other: str, item: IssueId, state: State) -> bool:
+    """Return whether one of two profiles is a fallback of the other, for the runner that last worked on ``item``."""
+    run = AGENT_RUNS.of(state).get(item)
+    return run is not None and profile in run.chain and other in run.chain
 
 
 def get_profile_account(profile: str, state: State) -> ProfileAccount:

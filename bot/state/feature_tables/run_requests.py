@@ -1,10 +1,14 @@
-"""The table of the issues on which the operator has asked an agent to work. ``features/runs`` writes it."""
+"""The table of the issues on which the operator has asked an agent to work.
+
+``features/runs`` writes it, and ``features/plan_files`` does for a sentence that needs no plan.
+"""
 
 from functools import lru_cache
 
 from bot.frozen import dataclass
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
+from bot.state.feature_tables.attempts import are_in_one_chain
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -48,4 +52,5 @@ def is_run_requested(item: IssueId, agent: str, state: State) -> bool:
     request = RUN_REQUESTS.of(state).get(item)
     if request is None:
         return False
-    return request.profile in ("", agent) or find_closing_pull(item, state) is not None
+    is_named = request.profile in ("", agent) or are_in_one_chain(request.profile, agent, item, state)
+    return is_named or find_closing_pull(item, state) is not None

@@ -110,8 +110,7 @@ def test_daily_limit_holds_even_if_all_use_what_they_were_promised():
             day.now += rng.randrange(MINUTE)
             seen[take_random_step(day, rng, step)] += 1
             promised = [job.use.most_time for job in day.jobs]
-            for booking in day.running.values():
-                promised.append(max(booking.most_time, booking.time + get_review_time(booking)))
+            promised += (max(row.most_time, row.time + get_review_time(row)) for row in day.running.values())
             assert day.used + sum(promised) <= day.limits["daily_minutes"], f"seed {seed}, step {step}"
     assert min(seen["extended"], seen["stopped"]) > 10
 

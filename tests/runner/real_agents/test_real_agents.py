@@ -71,11 +71,11 @@ def set_up_agent(machine, agent, url, key=KEY):
     machine.parts = replace(machine.parts, profile=profile, environment=environment)
 
 
-async def run_once(machine, item=ITEM):
-    """Run as ``ecos run --once`` does, with one attempt for the issue. Return the endings."""
+async def run_once(machine, item=ITEM, attempts=1):
+    """Run as ``ecos run --once`` does, and return the endings."""
     await machine.lab.stage.rest()
     events = []
-    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(attempts=1))
+    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(attempts=attempts))
     await AgentRunner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
     print(machine.parts.folder.get_issue_files(item).log.read_text("utf-8"))
@@ -169,6 +169,31 @@ async def test_interrupted_kilo_is_charged_its_real_cost(machine, gateway, endin
     assert await running == [ending]
     (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
     assert 0 < run.dollars < 1
+
+
+@pytest.mark.long
+async def test_looping_kilo_is_stopped_within_twenty_calls_and_its_fallback_finishes_the_issue(machine, gateway):
+    set_up_agent(machine, "kilo", gateway.url)
+    calls = machine.lab.folder / "calls"
+    gateway.commands = ("echo top > top.txt", *[f"echo >> '{calls}'; cat missing.txt"] * 60)
+    machine.configure(test=(("cmp", "top.txt", "table.txt"),))
+    with serve_model() as better_model:
+        better_model.commands = ("cp top.txt table.txt",)
+        first = machine.parts.profile
+        (settings,) = CONFIGURE_BY_AGENT["kilo"](better_model.url).files.values()
+        environment = {**first.environment, "KILO_CONFIG_CONTENT": settings}
+        second = replace(first, name="second", environment=environment, test=(), predecessor=first)
+        machine.configure(fallback="second", fallback_profiles=(second,))
+
+        assert await run_once(machine, attempts=3) == ["looped", "pull-request"]
+
+    call_count = len(calls.read_text("utf-8"))
+    dollars = {row.name: row.dollars for row in (await machine.parts.bot.call(LIST, runs.List())).profiles}
+    print(f"Kilo made {call_count} equal calls. Dollars: {dollars}")
+    assert 3 <= call_count <= 20
+    assert dollars[PROFILE] > dollars["second"] > 0
+    assert "The last attempt" in json.dumps(better_model.requests)
+    assert len(machine.lab.pulls()[ITEM]) == 1
 
 
 @pytest.mark.long

@@ -280,7 +280,10 @@ class RunService:
         slots = dict(account.chosen).get("slots")
         if booking is None:
             return types.BeatResult(slots=slots, stop=AgentAttemptEnding.STOPPED, message="the attempt has ended")
+        reserved_time = booking.most_time
         booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
+        if reserved_time and booking.most_time:  # An extension counts only once the log has it.
+            booking = replace(booking, most_time=min(booking.most_time, reserved_time))
         seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
         dollars_left = compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
         external_stop = external_stop or find_stop_for_pending_merge(caller, booking)

@@ -17,6 +17,8 @@ from bot.features.runs.service.known_runners import describe_runner
 from bot.features.runs.service.obstacle_texts import explain_runner_obstacle
 from bot.features.runs.service.requesting import explain_manual_step
 from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.chain import choose_in_chain
+from bot.features.runs.turns.live_facts import Runner
 from bot.features.runs.turns.start import StartChecker
 from bot.frozen import replace
 from bot.messaging.events.formats import format_timestamp
@@ -52,6 +54,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.ELSEWHERE: "with a pull request in another repository",
     TurnCause.MERGING: "with a pull request that waits to be merged",
     TurnCause.RUNNING: "still running",
+    TurnCause.RESERVED: "left to the fallback (`ecos run status` shows what that waits for)",
     TurnCause.OLD_RUNNER: "in a plan that runs together, which needs a newer runner",
     TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
     TurnCause.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
@@ -77,7 +80,16 @@ class IssueSelector:
     A selector is valid for one state only, so use it before the next ``await``.
     """
 
-    def __init__(self, caller: Caller, params: types.Next, backlog: RankedBacklog, *, is_preview: bool = False) -> None:
+    def __init__(
+        self,
+        caller: Caller,
+        params: types.Next,
+        backlog: RankedBacklog,
+        chain: Sequence[Runner] = (),
+        *,
+        is_preview: bool = False,
+    ) -> None:
+        """``chain`` has the runner's profiles if it has fallbacks. The agent of ``caller`` is one of them."""
         self.presumed_outsiders = dict[RepoId, Actor]()
         """For each repository, an author whom :meth:`explain_no_work` assumed to have no rights."""
         self.passed_over = list[IssueId]()
@@ -97,10 +109,12 @@ class IssueSelector:
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
         now = caller.ports.now()
+        rights = backlog.screening.get_current_rights(now)
+        self._chain = [StartChecker(work, member, rights, now) for member in chain]
         self.checker = StartChecker(
             work,
             runner,
-            backlog.screening.get_current_rights(now),
+            rights,
             now,
             issue_to_request=self.issue if is_preview and caller.for_terminal else None,
         )
@@ -172,10 +186,16 @@ class IssueSelector:
     def _issues_to_repair(self) -> list[IssueId]:
         return self._backlog.list_repair_issues(self._caller, self.plan, self._selection)
 
+    def has_turn_at(self, item: IssueId, pull: IssueId | None) -> bool:
+        """Return whether ``item`` is for the caller's profile, and not for another one of its runner."""
+        return not self._chain or choose_in_chain(self._chain, item, pull).profile == self.budget.profile
+
     def find_skip_reason(self, item: IssueId) -> TurnCause | None:
         """Return the reason why this slot cannot start ``item`` now, or None if it can."""
         plan = self.joint_runs.find_plan(item)
         pull = find_repairable_pull(self._caller, item) if item in self._issues_to_repair else None
+        if not self.has_turn_at(item, pull):
+            return TurnCause.RESERVED
         if obstacle := self.checker.find_issue_obstacle(item, plan, pull):
             return obstacle
         if plan and pull and self._should_delay_retest(item, plan):

@@ -4,6 +4,7 @@ from msgspec.structs import replace as replace_struct
 
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
+from bot.features.runs.fallbacks import has_fallback
 from bot.features.runs.limits import build_budget
 from bot.features.runs.service.deliveries import list_commits_to_judge
 from bot.features.runs.service.joint_selection import describe_joint_run
@@ -15,6 +16,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
     AttemptBooking,
+    Run,
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
@@ -108,8 +110,19 @@ def add_attempt_to_job(
         dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
         needs_repair=attempt.repairs,
         is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
+        has_fallback=has_fallback(booking, state, booking.seen),
+        fallback=attempt.profile if attempt.profile in run.chain[1:] else "",
+        taken_over=_describe_hand_over(run),
         is_last_today=not budget.has_attempts_left_today,
     )
+
+
+def _describe_hand_over(run: Run) -> tuple[str, str] | None:
+    match run.attempts:
+        case [*_, before, running] if before.profile != running.profile and before.profile in run.chain:
+            return before.profile, before.ending or ""
+        case _:
+            return None
 
 
 def _list_commits_before_plan(

@@ -1,6 +1,6 @@
 """Remembers what the runners' requests for work show and the log does not: who is asking, and for which work."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from bot.api.caller import Caller
@@ -9,7 +9,7 @@ from bot.features.runs.service.units import convert_limits_to_settings
 from bot.features.runs.turns.live_facts import Runner
 from bot.frozen import replace
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, LimitSettings
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, Instant, IssueId
@@ -57,7 +57,7 @@ class KnownRunners:
         self._connections: dict[tuple[str, str], _Connection] = {}
         """The connection of each runner, by its profile and its name."""
 
-    def note_request(self, caller: Caller, request: types.Next) -> None:
+    def note_request(self, caller: Caller, request: types.Next, fallbacks: tuple[Runner, ...] = ()) -> None:
         """Record a request for work. A runner that asks for no slots is shutting down."""
         key = caller.holder.agent, request.runner
         if request.limits.slots == 0:
@@ -66,7 +66,8 @@ class KnownRunners:
         runner = describe_runner(caller, request)
         if not request.wait:  # A new runner says that it can join only after its first answer.
             runner = replace(runner, can_join=True)
-        self.declared_limits[runner.profile] = runner.declared_limits or ()
+        runner = replace(runner, fallbacks=tuple(replace(other, can_join=runner.can_join) for other in fallbacks))
+        self.declared_limits |= {member.profile: member.declared_limits or () for member in runner.chain}
         connection = self._connections.setdefault(key, _Connection(runner))
         connection.runner = runner
         connection.until = caller.ports.now() + request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS
@@ -76,7 +77,7 @@ class KnownRunners:
         connections = [
             connection
             for connection in self._connections.values()
-            if connection.runner.profile == profile and name in (None, connection.runner.name)
+            if connection.runner.has_profile(profile) and name in (None, connection.runner.name)
         ]
         if newest := max(connections, key=lambda connection: connection.until, default=None):
             newest.until = max(newest.until, now + MAX_PAUSE_BETWEEN_REQUESTS)
@@ -91,7 +92,8 @@ class KnownRunners:
     def is_asking(self, profile: str, now: Instant) -> bool:
         """Return whether a runner of ``profile`` has just called."""
         return any(
-            connection.runner.profile == profile and now < connection.until for connection in self._connections.values()
+            connection.runner.has_profile(profile) and now < connection.until
+            for connection in self._connections.values()
         )
 
     def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:
@@ -103,9 +105,8 @@ class KnownRunners:
             (profile, booking.runner): Runner(
                 profile, booking.runner, repos=frozenset(find_agent_repositories(agent, state))
             )
-            for profile, account in PROFILE_ACCOUNTS.of(state).items()
+            for profile, booking in _list_bookings_by_first_profile(state)
             if (agent := find_agent_by_name(profile, state))
-            for booking in account.running
         }
         for key, connection in self._connections.items():
             if now < connection.until or key in runners:
@@ -116,3 +117,11 @@ class KnownRunners:
                 )
                 runners[key] = replace(connection.runner, passed_over=passed_over)
         return tuple(runners[key] for key in sorted(runners))
+
+
+def _list_bookings_by_first_profile(state: State) -> Iterator[tuple[str, AttemptBooking]]:
+    """Yield each running attempt with the profile for which its runner was started."""
+    for profile, account in PROFILE_ACCOUNTS.of(state).items():
+        for booking in account.running:
+            run = AGENT_RUNS.of(state).get(booking.item)
+            yield run.chain[0] if run and run.chain else profile, booking

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import replace as replace_fields
 
 from msgspec.structs import replace as replace_struct
@@ -20,20 +21,23 @@ from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BeatCalled, StartCalled
+from bot.features.runs.fallbacks import has_free_slot
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim, prepare_run
+from bot.features.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
 from bot.features.runs.service.job_description import add_attempt_to_job, describe_job
 from bot.features.runs.service.joint_selection import build_preview_state
-from bot.features.runs.service.known_runners import KnownRunners
+from bot.features.runs.service.known_runners import KnownRunners, describe_runner
 from bot.features.runs.service.postponements import Postponements
 from bot.features.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch, was_closed_unmerged
 from bot.features.runs.service.questions import build_question_texts
 from bot.features.runs.service.requesting import validate_joint_run
 from bot.features.runs.service.runner_calls import RunnerCalls
+from bot.features.runs.turns.live_facts import Runner
 from bot.features.runs.watcher import build_vanished_end_call
 from bot.frozen import replace
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
@@ -70,23 +74,25 @@ class AttemptStarter:
         self.known_runners = KnownRunners()
         self._postponements = Postponements(self.runner_calls, self.issue_changes)
 
-    def _build_selector(self, caller: Caller, params: types.Next, *, is_preview: bool = False) -> IssueSelector:
-        return IssueSelector(caller, params, self._backlog, is_preview=is_preview)
+    def _build_selector(
+        self, caller: Caller, params: types.Next, chain: Sequence[Runner] = (), *, is_preview: bool = False
+    ) -> IssueSelector:
+        return IssueSelector(caller, params, self._backlog, chain, is_preview=is_preview)
 
     async def _explain_no_work(
-        self, caller: Caller, params: types.Next, *, is_preview: bool = False
+        self, caller: Caller, params: types.Next, chain: Sequence[Runner] = (), *, is_preview: bool = False
     ) -> tuple[str, str]:
         """Return a reason code and a message that explain why the slot gets no work."""
         if is_standing_back(caller.state):
             return "stands-back", f"No work is started: {STANDING_BACK_MESSAGE}."
-        selector = self._build_selector(caller, params, is_preview=is_preview)
+        selector = self._build_selector(caller, params, chain, is_preview=is_preview)
         explanation = selector.explain_no_work()
         if not is_preview:
             self.known_runners.note_passed_over(caller, params.runner, selector.passed_over)
         for repo, author in selector.presumed_outsiders.items():
             await self._backlog.screening.cache_author_rights(caller, author, repo)
         if selector.presumed_outsiders:
-            explanation = self._build_selector(caller, params, is_preview=is_preview).explain_no_work()
+            explanation = self._build_selector(caller, params, chain, is_preview=is_preview).explain_no_work()
         if explanation[0] in NOTHING_READY_REASONS and (staleness := self.find_staleness(caller, params)):
             return STALE_REASON, f"Work waits, since {staleness.message}"
         return explanation
@@ -108,18 +114,17 @@ class AttemptStarter:
         clock = asyncio.get_running_loop().time
         deadline = clock() + params.wait
         token = self._tokens.find_by_name(caller.grant.name)
-        self.known_runners.note_request(caller, params)
+        fallbacks = await build_fallback_slots(caller, params)
+        self.known_runners.note_request(caller, params, tuple(slot.runner for slot in fallbacks))
         with waiting_calls.join_queue(caller.holder.agent) as notifier:
             while not waiting_calls.closed:
                 ring_count = notifier.notification_count
-                job = None
                 is_last_check = clock() >= deadline
                 # Read this before checking for work, since ecos may catch up just after that check.
                 staleness = self.find_staleness(caller, params) if is_last_check else None
-                if not self._must_wait_to_resume(caller, params):
-                    job = await self._resume_attempt(caller) or await self._start_best_issue(caller, params)
+                job = await self._resume_or_start(caller, params, fallbacks)
                 if job is not None or is_last_check:
-                    return await self._build_next_result(caller, params, job, staleness)
+                    return await self._build_next_result(caller, params, fallbacks, job, staleness)
                 next_poll_time = self._may_slot_start(caller, params) and self.conflict_poller.find_next_poll_time(
                     caller
                 )
@@ -129,19 +134,32 @@ class AttemptStarter:
                 )
                 refreshed_caller = await build_caller(caller.grant, caller.access, caller.ports)
                 caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
+                fallbacks = await build_fallback_slots(caller, params)
                 if token and self._tokens.find_by_name(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
         raise Outage("ecos stops, and nothing was started: call again")
 
-    def _must_wait_to_resume(self, caller: Caller, params: types.Next) -> bool:
-        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue.
+    async def _resume_or_start(
+        self, caller: Caller, params: types.Next, fallbacks: Sequence[FallbackSlot]
+    ) -> types.RunnerJob | None:
+        """Return the job of the slot's running attempt, or else of a new one. Work that is handed over comes first."""
+        members = [*((slot.caller, slot.request) for slot in fallbacks), (caller, params)]
+        for member, _ in members:
+            # A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
+            if self._may_slot_start(caller, params) and self._must_wait_to_resume(member):
+                return None
+            if job := await self._resume_attempt(member):
+                return job
+        chain = _list_chain(caller, params, fallbacks)
+        for member, request in members:
+            if self._may_slot_start(caller, params) and (job := await self._start_best_issue(member, request, chain)):
+                return job
+        return None
 
-        A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
-        """
+    def _must_wait_to_resume(self, caller: Caller) -> bool:
+        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue."""
         booking = self._find_slot_booking(caller)
-        if booking is None or not self._may_slot_start(caller, params):
-            return False
-        return self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
+        return booking is not None and self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
 
     def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
         """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
@@ -153,22 +171,32 @@ class AttemptStarter:
         return params.slot <= self._count_allowed_slots(caller, params)
 
     async def _build_next_result(
-        self, caller: Caller, params: types.Next, job: types.RunnerJob | None, staleness: StalenessSummary | None
+        self,
+        caller: Caller,
+        params: types.Next,
+        fallbacks: Sequence[FallbackSlot],
+        job: types.RunnerJob | None,
+        staleness: StalenessSummary | None,
     ) -> types.NextResult:
         """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
         slots = self._count_allowed_slots(caller, params)
         profile = caller.holder.agent
+        waiting_repositories = _list_waiting_repositories(caller, params.runner)
+        for slot in fallbacks:
+            waiting_repositories += _list_waiting_repositories(slot.caller, params.runner, slot.request.profile)
         if job is not None:
             self.known_runners.note_passed_over(caller, params.runner, ())
-            waiting_repositories = _list_waiting_repositories(caller, params.runner)
             return types.NextResult(
                 slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True, takes_disk_space=True
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
         if self._may_slot_start(caller, params):
-            reason, message = await self._explain_no_work(caller, params)
-        busy = build_budget(profile, caller.state, caller.ports.now()).is_busy or self._starts_in_progress[profile]
+            reason, message = await self._explain_no_work(caller, params, _list_chain(caller, params, fallbacks))
+        busy = any(
+            build_budget(name, caller.state, caller.ports.now()).is_busy or self._starts_in_progress[name]
+            for name in (profile, *(slot.request.profile for slot in fallbacks))
+        )
         is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting
         may_find_work_soon = is_looking_for_work and bool(
@@ -186,7 +214,7 @@ class AttemptStarter:
             more=bool(busy or may_find_work_soon),
             takes_can_join=True,
             takes_disk_space=True,
-            waiting=_list_waiting_repositories(caller, params.runner),
+            waiting=waiting_repositories,
         )
 
     def _is_looking_for_work(self, caller: Caller, params: types.Next, reason: str) -> bool:
@@ -251,26 +279,35 @@ class AttemptStarter:
         await self.runner_calls.submit(build_vanished_end_call(profile, booking, now))
         return None
 
-    async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.RunnerJob | None:
+    async def _start_best_issue(
+        self, caller: Caller, params: types.Next, chain: Sequence[Runner]
+    ) -> types.RunnerJob | None:
         """Try the available issues, the best first, and return the job of the first attempt that starts, or None."""
         if is_standing_back(caller.state):
             return None
         profile = caller.holder.agent
         tried = self._postponements.list_postponed_issues(caller)
-        if self._may_slot_start(caller, params):
-            await self.conflict_poller.poll_due_pulls(caller)
-        while self._may_slot_start(caller, params) and (
-            item := self._build_selector(caller, params).find_best_issue(tried)
+        await self.conflict_poller.poll_due_pulls(caller)
+        while self._has_room(caller, params, chain) and (
+            item := self._build_selector(caller, params, chain).find_best_issue(tried)
         ):
             tried.add(item)
             self._starts_in_progress[profile] += 1
             try:
                 with self._backlog.mark_claim_pending(item):
-                    if job := await self._try_start_attempt(caller, params, item):
+                    if job := await self._try_start_attempt(caller, params, item, chain):
                         return job
             finally:
                 self._starts_in_progress[profile] -= 1
         return None
+
+    def _has_room(self, caller: Caller, params: types.Next, chain: Sequence[Runner]) -> bool:
+        """Return whether the caller's profile may use this slot. A fallback may use any, up to its own number."""
+        for fallback in chain[1:]:
+            if fallback.profile == caller.holder.agent:
+                budget = build_budget(fallback.profile, caller.state, caller.ports.now(), fallback.declared_limits)
+                return has_free_slot(budget, params.runner)
+        return self._may_slot_start(caller, params)
 
     async def _is_text_trusted(self, caller: Caller, item: IssueId) -> bool:
         """Return whether a person with rights wrote or approved the issue's text, as :func:`is_text_trusted` does.
@@ -283,7 +320,9 @@ class AttemptStarter:
         await self._backlog.screening.cache_author_rights(caller, author, item.repo)
         return False
 
-    async def _try_start_attempt(self, caller: Caller, params: types.Next, item: IssueId) -> types.RunnerJob | None:
+    async def _try_start_attempt(
+        self, caller: Caller, params: types.Next, item: IssueId, chain: Sequence[Runner]
+    ) -> types.RunnerJob | None:
         """Try to start an attempt at ``item``, and return its job or None.
 
         A start that the current state already refuses is not written to the log.
@@ -296,7 +335,11 @@ class AttemptStarter:
         job = await self._prepare_job(caller, item, pull)
         if job is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
             return None
-        call, texts = self._build_start_call(caller, params, item, pull)
+        if chain and not self._build_selector(caller, params, chain).has_turn_at(
+            item, find_repairable_pull(caller, item)
+        ):
+            return None  # That has changed while GitHub was asked.
+        call, texts = self._build_start_call(caller, params, item, pull, chain)
         if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
             return None
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
@@ -307,12 +350,23 @@ class AttemptStarter:
         return self._complete_job(caller, job, secret)
 
     def _build_start_call(
-        self, caller: Caller, params: types.Next, item: IssueId, pull: IssueId | None, *, is_preview: bool = False
+        self,
+        caller: Caller,
+        params: types.Next,
+        item: IssueId,
+        pull: IssueId | None,
+        chain: Sequence[Runner] = (),
+        *,
+        is_preview: bool = False,
     ) -> tuple[StartCalled, tuple[Text, ...]]:
         """Return the call that starts an attempt at ``item``, and the text of the question if a person is needed."""
         selector = self._build_selector(caller, params, is_preview=is_preview)
         lasting = Duration(params.lasting * 1000)
-        run = prepare_run(item, pull, caller.state, caller.ports.now())
+        profiles = (
+            *(first.profile for first in chain[:1]),
+            *(other.profile for other in chain[1:] if other.works_in(item.repo)),
+        )
+        run = prepare_run(item, pull, caller.state, caller.ports.now()).continue_with(caller.holder.agent, profiles)
         need = selector.budget.find_need_for_person(run, is_repair=pull is not None)
         texts = build_question_texts(self._calls, caller, item, need)
         call = StartCalled(
@@ -323,6 +377,7 @@ class AttemptStarter:
             lasting=lasting,
             digest="",
             pull=pull,
+            chain=profiles,
         )
         call = replace(
             call,
@@ -387,6 +442,10 @@ class AttemptStarter:
         return types.DryRunResult(tuple(jobs), message)
 
 
+def _list_chain(caller: Caller, params: types.Next, fallbacks: Sequence[FallbackSlot]) -> tuple[Runner, ...]:
+    return (describe_runner(caller, params), *(slot.runner for slot in fallbacks)) if fallbacks else ()
+
+
 def _explain_missing_label(caller: Caller, params: types.Next) -> str:
     """Return a note if the issue of a dry run starts only because it was named, or else an empty string."""
     if not params.issue:
@@ -416,13 +475,16 @@ def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fa
     return decide_attempt_start(call, state, caller.ports.now()).facts
 
 
-def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
+def _list_waiting_repositories(caller: Caller, runner: str, fallback: str = "") -> tuple[types.WaitingRepository, ...]:
     """Return the repositories in which ``runner`` starts nothing because their base branch has failed."""
     state = caller.state
     now = caller.ports.now()
     return tuple(
         types.WaitingRepository(
-            name=str(state.repositories[backoff.repo].snapshot.name), faults=backoff.faults, is_due=backoff.until <= now
+            name=str(state.repositories[backoff.repo].snapshot.name),
+            faults=backoff.faults,
+            is_due=backoff.until <= now,
+            fallback=fallback,
         )
         for backoff in get_profile_account(caller.holder.agent, state).backoffs
         if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)

@@ -30,6 +30,15 @@ class Runner:
     lacks_disk_space: bool = False
     passed_over: frozenset[IssueId] = frozenset()
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
+    fallbacks: tuple["Runner", ...] = ()
+    """The same process with each fallback of its profile. These take only what is handed over."""
+
+    @property
+    def chain(self) -> tuple["Runner", ...]:
+        return self, *self.fallbacks
+
+    def has_profile(self, profile: str) -> bool:
+        return any(member.profile == profile for member in self.chain)
 
     @property
     def is_described(self) -> bool:

@@ -6,6 +6,7 @@ from bot.features.claims.barriers import find_policy_barrier
 from bot.features.claims.repairs.rules import may_take_repair
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
+from bot.features.runs.turns.chain import choose_in_chain
 from bot.features.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.runs.turns.start import StartChecker
 from bot.frozen import replace
@@ -78,6 +79,7 @@ class StartTurnFinder:
 
     def _find_connected_turn(self, issue: IssueId, pull: IssueId | None, runner: Runner) -> Turn:
         """Return the turn at ``issue`` for a connected ``runner``, which tries again by itself after some causes."""
+        runner = choose_in_chain([*map(self._get_checker, runner.chain)], issue, pull)
         turn = Turn(issue, self._find_start_cause(issue, pull, runner), pull, runner.profile)
         if turn.cause in (TurnCause.BACKOFF, TurnCause.BASE):
             budget = self._get_checker(runner).budget
@@ -134,7 +136,7 @@ class StartTurnFinder:
         """Return the runner that a person would start for ``issue``, to find what would stop even that one."""
         run = AGENT_RUNS.of(self._state).get(issue)
         last_profile = run.attempts[-1].profile if run and run.attempts else UNKNOWN_PROFILE
-        return Runner(self._find_requested_profile(issue) or last_profile)
+        return Runner(self._find_requested_profile(issue) or (run.chain[0] if run and run.chain else last_profile))
 
     @cached_property
     def _has_agent_without_runner(self) -> bool:

@@ -1,0 +1,42 @@
+"""Lets a slot ask for work in the name of each fallback of its profile, with that one's rights and limits."""
+
+from contextlib import suppress
+from dataclasses import dataclass
+from dataclasses import replace as replace_fields
+
+from msgspec.structs import replace as replace_struct
+
+from bot.api.caller import Caller, build_caller
+from bot.errors import UserMistake
+from bot.features.runs import arguments as types
+from bot.features.runs.service.known_runners import describe_runner
+from bot.features.runs.turns.live_facts import Runner
+from bot.frozen import replace
+
+
+@dataclass(frozen=True, slots=True)
+class FallbackSlot:
+    """A slot as an instance of a fallback's agent."""
+
+    caller: Caller
+    request: types.Next
+    runner: Runner
+
+
+async def build_fallback_slots(caller: Caller, request: types.Next) -> list[FallbackSlot]:
+    """Return the slot of ``caller`` for each fallback that may work on what it asks for. Raises UserMistake."""
+    if request.fallbacks and not caller.for_terminal:
+        raise UserMistake("an agent's token cannot act for another agent: leave out `fallbacks`")
+    names = [request.profile, *(fallback.profile for fallback in request.fallbacks)]
+    if len({*names}) < len(names):
+        raise UserMistake("name each profile once, as `profile` or in `fallbacks`")
+    slots = []
+    for fallback in request.fallbacks:
+        own_request = replace_struct(
+            request, profile=fallback.profile, limits=fallback.limits, skills=fallback.skills, fallbacks=()
+        )
+        with suppress(UserMistake):  # Its agent was removed, or may not see the plan.
+            agent = await build_caller(replace(caller.grant, name=fallback.profile), caller.access, caller.ports)
+            agent = replace_fields(agent, for_terminal=True)
+            slots.append(FallbackSlot(agent, own_request, describe_runner(agent, own_request)))
+    return slots
