@@ -297,12 +297,14 @@ def test_commit_of_a_person_stays_unchecked_below_a_repair():
 @pytest.mark.slow
 def test_plan_is_reviewed_although_the_reviews_of_its_issues_were_refused():
     night = Night()
+    night.add_dropped_issue()
     night.push(replace(SOUND, review=ModelReview(PROFILE, ReviewFailure.LIMIT)))
     assert night.take()
 
 
 def test_clean_merges_of_the_base_outdate_no_review():
     night = Night()
+    night.add_dropped_issue()
     head = night.push(replace(SOUND, review=ModelReview(PROFILE)))
     night.take()
     night.report()

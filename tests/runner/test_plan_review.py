@@ -2,6 +2,7 @@
 
 import json
 
+import anyio
 import pytest
 
 from bot.lab.runs.lab import TOKEN, USER, shop
@@ -75,3 +76,23 @@ async def test_reviewer_gets_no_unshared_code_and_no_token_and_publishes_nothing
         assert not [*machine.parts.folder.root.rglob("invented.txt")]
         [review] = PLAN_REVIEWS.of(machine.lab.stage.run.bot.state).values()
         assert review.stage is PlanReviewStage.BAD_ANSWER
+
+
+@pytest.mark.long
+async def test_persons_merge_of_the_base_starts_a_review_only_if_it_changes_the_work(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy={"trust": [["shop/api", "shop/web"]]})) as machine:
+        lab = machine.lab
+        await run_plan(machine, tmp_path / "seen", '{"findings": []}')
+        branch = get_pull(lab, "shop/api#1").branch.ref.name
+        git = "git -c user.name=Zoe -c user.email=zoe@example.org"
+
+        for count, edit in enumerate(("true", "echo more >> issue-1.txt"), 1):
+            lab.act(acts.WriteFile(USER, RepoName("shop", "api"), "news.txt", str(count)))
+            clone = f"git clone -b {branch} '{lab.build_person_url('api')}' {count}; cd {count}"
+            merge = f"{git} merge --no-commit origin/main; {edit}; {git} commit -am Merge; git push"
+            await anyio.run_process(["sh", "-ec", f"{clone}; {merge}"], cwd=tmp_path)
+            await lab.stage.rest()
+            await machine.run_once(OWN_FILE)
+
+            [review] = PLAN_REVIEWS.of(lab.stage.run.bot.state).values()
+            assert review.number == count

@@ -112,7 +112,8 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
     )
     RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
     if reading := BRANCH_READINGS.of(branch).get(fact.delivery.pull):
-        BRANCH_READINGS.put(branch, fact.delivery.pull, BranchReading(unreported=reading.unreported), index)
+        unread = BranchReading(unreported=reading.unreported, base_merges=reading.base_merges)
+        BRANCH_READINGS.put(branch, fact.delivery.pull, unread, index)
 
 
 FOLDS = (

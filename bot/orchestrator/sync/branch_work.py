@@ -107,7 +107,26 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     present = [work for work in delivered if verdicts[work.issue] is not False]
     strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
     reading = replace(reading, strays=strays, unreported=branch.list_unreported(present))
+    if parent := await _find_head_before_clean_merge(history, whole, shown):
+        reading = replace(reading, base_merges=(*earlier.base_merges, (reading.head, parent)))
     return BranchWork(reading, delivered, kept, lost)
+
+
+async def _find_head_before_clean_merge(history: "_History", whole: CommitComparison, shown: _Pull) -> str:
+    """Return the first parent of the head if that is a merge which has not changed the diff, or else nothing."""
+    parents = next((commit.parents for commit in whole.commits if commit.sha == shown.head.sha), ())
+    if len(parents) != 2 or len(whole.files) >= MAX_COMPARISON_FILES:
+        return ""
+    before = await history.compare(shown.base.sha, parents[0].sha)
+    return parents[0].sha if before and _map_exact_lines(before) == _map_exact_lines(whole) else ""
+
+
+def _map_exact_lines(comparison: CommitComparison) -> dict[str, list[str]]:
+    """Map each file to its changed lines. The id of its contents stands for a patch that GitHub leaves out."""
+    return {
+        file.filename: [line for line in (file.patch or f"+{file.sha}").split("\n") if line.startswith(("+", "-"))]
+        for file in comparison.files
+    }
 
 
 class _History:

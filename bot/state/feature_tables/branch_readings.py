@@ -31,6 +31,8 @@ class BranchReading:
     strays: tuple[IssueId, ...] = ()
     """The issues that have lines there without their delivered work: an unreported commit, or a leftover repair."""
     unreported: tuple[UnreportedCommit, ...] = ()
+    base_merges: tuple[tuple[str, str], ...] = ()
+    """The merges of the base that left the pull request's diff as it was, each with the head before it."""
 
 
 @dataclass(frozen=True, slots=True)

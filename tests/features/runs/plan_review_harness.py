@@ -5,6 +5,7 @@ from itertools import count
 from bot.features.runs import arguments as runs
 from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.released.arguments import ReportPlanReview, TakePlanReview
+from bot.lab.sandbox import acts
 from bot.record.proof import ModelReview, ReviewFinding
 from bot.vocabulary import Language
 from tests.features.awareness.needs_harness import view
@@ -25,6 +26,14 @@ class PlanHarness(JointHarness):
         begin_review(self, job, dollars=0)
         report_review(self, job, 60, 0)
         return self.join(job)
+
+    def add_dropped_issue(self):
+        """A plan of one issue gets no review."""
+        self.act_and_settle(acts.CloseIssue, "anna", self.part(), False)
+
+    def do_plan(self):
+        self.add_dropped_issue()
+        return self.do_issue()
 
     def ask_for_review(self, **fields):
         name = next(self.names)

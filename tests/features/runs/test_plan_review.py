@@ -43,9 +43,22 @@ def test_complete_run_is_reviewed_once_also_across_restarts():
     assert (row.attempts, row.review_seconds, row.review_dollars) == (2, 240, 0.25)
 
 
+def test_plan_of_one_issue_gets_no_review_until_it_has_another():
+    harness = PlanHarness()
+    harness.do_issue()
+    assert not harness.ask_for_review().is_coming
+    assert (harness.take(), harness.describe()) == (None, None)
+
+    harness.add(API)
+    harness.settle()
+    harness.do_issue()
+
+    assert harness.take()
+
+
 def test_each_push_outdates_the_review_but_there_are_at_most_three():
     harness = PlanHarness()
-    pull = harness.do_issue()
+    pull = harness.do_plan()
 
     for number in range(3):
         assert harness.take()
@@ -59,7 +72,7 @@ def test_each_push_outdates_the_review_but_there_are_at_most_three():
 @pytest.mark.long
 def test_review_of_the_plan_is_quoted_on_the_page_and_in_the_terminal(capsys):
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
     harness.take()
     harness.report()
     path = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
@@ -72,7 +85,9 @@ def test_review_of_the_plan_is_quoted_on_the_page_and_in_the_terminal(capsys):
 
 
 def test_run_that_was_done_without_a_reviewer_gets_no_review():
-    harness = PlanHarness()
+    harness = PlanHarness(parts=2)
+    harness.join(harness.job())
+    harness.settle()
     harness.join(harness.job())
 
     assert harness.take() is None
@@ -81,7 +96,7 @@ def test_run_that_was_done_without_a_reviewer_gets_no_review():
 
 def test_review_of_a_lost_runner_is_charged_and_goes_to_the_next():
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
     harness.limit(dollars=2)
     harness.take()
     assert harness.report(None, dollars=None)
@@ -96,7 +111,7 @@ def test_review_of_a_lost_runner_is_charged_and_goes_to_the_next():
 
 def test_failed_review_is_tried_again_later_but_only_twice():
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
 
     for _ in range(3):
         assert harness.take()
@@ -109,7 +124,7 @@ def test_failed_review_is_tried_again_later_but_only_twice():
 
 def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
     harness.limit(daily_minutes=2)
 
     assert harness.take() is None
@@ -132,7 +147,7 @@ def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_appr
     harness.add(API)
     harness.settle()
     harness.ask(runs.Together(harness.plan))
-    harness.do_issue()
+    harness.do_plan()
 
     assert harness.take() is None
     assert "approve-text" in harness.describe().words
@@ -146,7 +161,7 @@ def test_code_of_a_profile_that_may_have_a_wrapper_goes_only_to_a_wrapped_review
     job = harness.ask(runs.Next("boxed", "laptop", plan=harness.plan, can_join=True)).job
     harness.ask(runs.End("boxed", job.token, AgentAttemptEnding.TESTS_FAILED))
     harness.settle()
-    harness.do_issue()
+    harness.do_plan()
 
     assert harness.take() is None
     assert harness.take(has_wrapper=True)
@@ -178,7 +193,7 @@ def test_polling_bot_tells_the_runner_to_wait_until_it_has_read_the_last_push():
 @pytest.mark.long
 def test_merge_does_not_wait_for_a_running_review_and_stops_it():
     harness = PlanHarness(policy=MERGE_ENABLED_POLICY, store=build_store())
-    pull = harness.do_issue()
+    pull = harness.do_plan()
     harness.take()
 
     harness.comment_and_settle("anna", pull, "/ecos merge --despite-checks")

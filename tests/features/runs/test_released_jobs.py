@@ -114,7 +114,7 @@ def test_released_runner_reverts_its_own_work_on_a_branch_that_another_profile_b
 def test_review_of_a_plan_waits_for_the_released_runner_that_has_done_the_work():
     harness = PlanHarness()
     harness.ask(Enroll("other"))
-    harness.do_issue()
+    harness.do_plan()
     assert harness.ask_for_review().job is None
     harness.wait(10_000)
     reviewer = OfferedReviewer("other", ProfileLimits(), has_wrapper=True)
@@ -126,7 +126,7 @@ def test_review_of_a_plan_waits_for_the_released_runner_that_has_done_the_work()
 
 def test_repeated_call_for_the_review_of_a_plan_gets_the_same_review():
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
     job = harness.take()
     request = TakePlanReview(profile=PROFILE, name=harness.review_name, reviewer=PROFILE, limits=ProfileLimits())
 
@@ -143,7 +143,7 @@ def test_repeated_call_for_the_review_of_a_plan_gets_the_same_review():
 )
 def test_undecided_report_of_a_plans_review_is_charged_once_with_its_cost(stage, last_stage):
     harness = PlanHarness()
-    harness.do_issue()
+    harness.do_plan()
     harness.take()
 
     call = PlanReviewReported(PROFILE, harness.review_name, stage, time=9_000, cost=750_000)

@@ -61,9 +61,11 @@ async def open_plan_review(folder, variant):
     async with open_machine(folder, shop("api", "web"), variant) as machine:
         lab = machine.lab
         lab.person.merges = False
-        await plan_together(machine, issue := lab.open("api", "Add a table"))
+        issues = lab.open("api", "Add a table"), lab.open("api", "Add a chair")
+        await plan_together(machine, *issues)
         machine.configure(reviewer="critic", reviewer_profile=AgentLaunchProfile("critic", ("sh", "-c", _REVIEWER)))
-        await machine.run_once(OWN_FILE, issue=issue)  # The runner of one issue reviews no plan.
+        for issue in issues:
+            await machine.run_once(OWN_FILE, issue=issue)  # The runner of one issue reviews no plan.
         lab.skip(15 * 60_000)  # A runner that stays first waits for checks.
 
         async def count_reviews():

@@ -6,14 +6,14 @@ from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, get_branch_reading
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PullHeads
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemState
+from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
@@ -31,6 +31,12 @@ def list_open_heads(plan: IssueId, state: State) -> PullHeads:
         for pull in sorted(filter(None, pulls))
         if not has_state(pull, ItemState.MERGED, state)
     )
+
+
+def has_several_issues(plan: IssueId, work: WorkModel) -> bool:
+    """Return whether ``plan`` is more than one issue, whose own review would cover it. A dropped issue counts."""
+    items = map(work.state.items.get, {*find_contained_work(plan, work), *list_run_members(plan, work.state)})
+    return sum(item is not None and item.kind is ItemKind.ISSUE for item in items) > 1
 
 
 def is_run_complete(plan: IssueId, work: WorkModel) -> bool:
@@ -78,11 +84,12 @@ def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextL
 
 
 def _list_heads_with_same_work(pull: IssueId, head: str, state: State, get_text: TextLookup) -> list[str]:
-    """List ``head``, and the earlier heads since which runners have only merged the base or moved pins."""
+    """List ``head``, and the earlier heads since which only the base was merged or pins were moved."""
     proofs = read_pull_proofs(pull, state, get_text)
     parents = {commit: proof.merged_onto for commit, proof in proofs.items()}
     results = get_pull_tests(pull, state).results
     parents |= {result.commit: result.moved_from for result in results if result.moved_from}
+    parents |= get_branch_reading(pull, state).base_merges
     heads = [head]
     while parent := parents.pop(heads[-1], ""):
         heads.append(parent)

@@ -347,7 +347,7 @@ def test_pin_needs_the_commands_and_the_wrapper_of_its_work_and_counts_once(harn
 
 
 def test_review_needs_a_wrapper_for_the_work_of_another_and_stops_with_either_profile(harness):
-    harness.do_issue()
+    harness.do_plan()
     harness.settle()
     for name in ("other", "judge"):
         harness.ask(runs.Enroll(name))

@@ -122,7 +122,9 @@ def _find_readiness(plan: IssueId, heads: PullHeads, view: JobView) -> Readiness
     if not (is_unread or _lacks_review(plan, heads, view)):
         return None
     work = WorkModel(state, lambda _: True, view.now)
-    if not completion.is_run_complete(plan, work):
+    # A review that is shown already must not stay unfinished or outdated.
+    is_wanted = plan in PLAN_REVIEWS.of(state) or completion.has_several_issues(plan, work)
+    if not (is_wanted and completion.is_run_complete(plan, work)):
         return None
     if is_unread:
         return Readiness.COMING
