@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
-from bot.crews.proposal import SplitInstructions
+from bot.crews.proposal import IssueAtWork, SplitInstructions
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
@@ -91,6 +91,11 @@ class Brief:
     """Whether the crew of a split may ask for files and for the plan's comments."""
     chosen_repositories: tuple[str, ...] = ()
     """The repositories that a person chose for a typed plan."""
+
+    @property
+    def issues_at_work(self) -> tuple[IssueAtWork, ...]:
+        """The plan's open issues, if the split is for a wish that the planner may send to them."""
+        return self.wish.issues_at_work if self.wish else ()
 
 
 class PlanWorkPair(NamedTuple):

@@ -7,7 +7,7 @@ contain anything until it is verified.
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bot.vocabulary import FactId
+from bot.vocabulary import FactId, IssueId
 
 MAX_PROPOSED_ISSUES = 50
 MAX_PROPOSED_DEPENDENCIES = 50
@@ -17,6 +17,9 @@ MAX_PROPOSED_BODY_LENGTH = 2_000
 """The maximum length of a proposed issue's body, in code points."""
 MAX_QUOTE_LENGTH = 240
 """The maximum length of a quote from the plan, and of the reason for leaving a line out, in code points."""
+MAX_REPLY_LENGTH = 2_000
+WISH_FIELDS = ("concerned", "reply")
+"""The fields of an answer that only a wish for a plan at work asks for."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -104,6 +107,10 @@ class Proposal:
     the model.
     """
     dependencies: tuple[ProposedDependency, ...] = ()
+    concerned: tuple[str, ...] = ()
+    """The existing issues that are to get a wish."""
+    reply: str = ""
+    """The planner's words to the person who made a wish."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +125,8 @@ class Revision:
     """The left-out parts that are new or have changed."""
     dependencies: tuple[ProposedDependency, ...] = ()
     """New dependencies, each of which replaces the earlier ones of its item."""
+    concerned: tuple[str, ...] = ()
+    reply: str = ""
 
 
 def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
@@ -140,7 +149,13 @@ def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
     replaced_items = {dependency.item for dependency in revision.dependencies}
     earlier_dependencies = (entry for entry in proposal.dependencies if entry.item not in replaced_items)
     dependencies = tuple(entry for entry in (*earlier_dependencies, *revision.dependencies) if entry.needs)
-    return Proposal(tuple(issues.values()), (*still_left_out, *revision.left_out), dependencies=dependencies)
+    return Proposal(
+        issues=tuple(issues.values()),
+        left_out=(*still_left_out, *revision.left_out),
+        dependencies=dependencies,
+        concerned=revision.concerned or proposal.concerned,
+        reply=revision.reply or proposal.reply,
+    )
 
 
 def _inherit_needs_of_removed(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:
@@ -155,6 +170,19 @@ def _inherit_needs_of_removed(issue: ProposedIssue, removed: ProposedIssue) -> P
 
 
 @dataclass(frozen=True, slots=True)
+class IssueAtWork:
+    """An open issue of a plan that agents work on, as the planner of a wish sees it."""
+
+    id: IssueId
+    item: str
+    state: str
+    title: str
+    task: str
+    summary: str
+    """What its agents reported of their work."""
+
+
+@dataclass(frozen=True, slots=True)
 class SplitInstructions:
     """The instructions that a person wrote after ``/ecos split``, with the proposal that they refer to."""
 
@@ -163,10 +191,13 @@ class SplitInstructions:
     """The open proposal with people's edits, if there is one."""
     unticked: tuple[str, ...]
     """The keys of the issues that are unticked in the open proposal."""
+    issues_at_work: tuple[IssueAtWork, ...] = ()
+    """The issues that the planner may send the words to, if they are a wish for a plan at work."""
+    wants_issues: bool = False
 
 
 class LookupKind(StrEnum):
-    """The kinds of questions that a crew can ask the bot. All but the last two are tools of an agent."""
+    """The kinds of questions that a crew can ask the bot. All but the last three are tools of an agent."""
 
     SEARCH = "search_items"
     ITEM = "read_item"
@@ -176,6 +207,7 @@ class LookupKind(StrEnum):
     CODE = "search_code"
     FILE = "read_file"
     COMMENTS = "comments"
+    NAMED_ITEMS = "named_items"
     CHECK = "check"
 
 

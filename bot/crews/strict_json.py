@@ -14,6 +14,7 @@ from typing import Any, NewType, NoReturn, TypeVar, cast, get_args, get_origin, 
 
 from bot.crews.brief import Brief
 from bot.crews.port import Step
+from bot.crews.proposal import WISH_FIELDS
 
 MAX_JSON_LENGTH = 1_000_000
 """The maximum length of a JSON text that is parsed, in code points."""
@@ -33,6 +34,9 @@ _OPTIONAL_KEYS = (
     "reads_code",
     "is_manual",
     "passages",
+    "issues_at_work",
+    "wants_issues",
+    *WISH_FIELDS,
 )
 """The keys that may be missing, and that a brief contains only where they have a value.
 

@@ -36,11 +36,14 @@ from bot.crews.split.excerpts import generate_shorter_briefs
 from bot.crews.split.planner_task import (
     PROMPTS,
     describe_plan,
+    describe_wish,
     get_answer_fields,
     list_answer_fields,
     number_lines,
     parse_planner_answer,
+    render_answer_form,
     render_instructions,
+    render_wish_instructions,
     wrap_in_data_block,
 )
 from bot.crews.split.step_order import (
@@ -52,6 +55,7 @@ from bot.crews.split.step_order import (
     find_next_role,
 )
 from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.text.mentions import count_possible_mentions
 
 MAX_TOOL_ROUNDS = 24
 """How often the planner may call tools. It may call several at once."""
@@ -141,6 +145,8 @@ class _SplitRun:
     """The tool calls and their answers in the planner's conversation, including repeated and refused ones."""
     comments: str = ""
     """The comments on the plan, as JSON."""
+    named_items: str = "[]"
+    """The items that the plan names, with their diffs, as JSON."""
     shown: Brief = field(init=False)
     """As much of ``brief`` as fits the model's context."""
 
@@ -148,6 +154,9 @@ class _SplitRun:
         if self.brief.reads_code:
             room = self.client.context // 3  # in code points: about a tenth of the context
             self.comments = self.ask(LookupQuestion(LookupKind.COMMENTS, str(room)))
+            wish = self.brief.wish.words if self.brief.wish else ""
+            if count_possible_mentions(f"{self.brief.title} {self.brief.text} {wish}"):
+                self.named_items = self.ask(LookupQuestion(LookupKind.NAMED_ITEMS, str(room)))
         self._fit_brief_to_context()
 
     def run_planner(self) -> None:
@@ -295,7 +304,8 @@ class _SplitRun:
 
         description = self._render_task_with_lookups(role, instruction, task_data)
         kind = self._choose_answer_type(role)
-        hints: dict[str, Any] = {name: (hint, ...) for name, hint in list_answer_fields(kind).items()}
+        fields = list_answer_fields(kind, for_wish=bool(self.brief.issues_at_work))
+        hints: dict[str, Any] = {name: (hint, ...) for name, hint in fields.items()}
         # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
         text = self._run_agent(role, description, (), response_model=schema, guardrail=validate_output)
@@ -315,7 +325,7 @@ class _SplitRun:
         )
         task = Task(
             description=description,
-            expected_output=PROMPTS["answers"][self._choose_answer_type(role).__name__],
+            expected_output=render_answer_form(self._choose_answer_type(role), self.brief),
             agent=agent,
             guardrail_max_retries=MAX_ANSWER_RETRIES,
             **options,
@@ -332,6 +342,8 @@ class _SplitRun:
         blocks = [task, wrap_in_data_block(dump_prompt_json(data))]
         if self.comments:
             blocks += ["The maintainers' comments:", wrap_in_data_block(self.comments)]
+        if self.named_items != "[]":
+            blocks += [PROMPTS["named_items"], wrap_in_data_block(self.named_items)]
         blocks += self._describe_wish(role)
         if lookup_results:
             blocks += ["What the planner looked up:", wrap_in_data_block("\n".join(lookup_results))]
@@ -346,10 +358,10 @@ class _SplitRun:
         wish = self.brief.wish
         if wish is None:
             return []
-        data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
+        data = describe_wish(wish)
         if wish.earlier and not self.done:
             data["proposal"] = get_answer_fields(self._find_last_proposal())
-        return [PROMPTS[role]["wish"], wrap_in_data_block(dump_prompt_json(data))]
+        return [render_wish_instructions(role, wish), wrap_in_data_block(dump_prompt_json(data))]
 
     def _record_step(self, role: SplitRole, answer: object) -> None:
         self.done.append(Step(build_step_name(role, self.done), dump_prompt_json(answer), self.client.take_step_cost()))

@@ -1,5 +1,6 @@
 """Has the instructions of a planner and reads its answer, for the crew and for a coding agent. It needs no CrewAI."""
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any, get_type_hints
 
@@ -12,8 +13,11 @@ from bot.crews.proposal import (
     MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_TITLE_LENGTH,
     MAX_QUOTE_LENGTH,
+    MAX_REPLY_LENGTH,
+    WISH_FIELDS,
     Proposal,
     Revision,
+    SplitInstructions,
     apply_revision,
 )
 from bot.crews.split.step_order import SplitRole
@@ -47,18 +51,43 @@ def describe_plan(brief: Brief, text: str) -> dict[str, object]:
     }
 
 
+def render_wish_instructions(role: SplitRole, wish: SplitInstructions) -> str:
+    if not wish.issues_at_work:
+        return str(PROMPTS[role]["wish"])
+    text = str(PROMPTS[role]["wish_at_work"]).format(reply=MAX_REPLY_LENGTH)
+    return f"{text}\n{PROMPTS['addition']}" if wish.wants_issues else text
+
+
+def describe_wish(wish: SplitInstructions) -> dict[str, object]:
+    data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
+    if wish.issues_at_work:
+        rows = map(asdict, wish.issues_at_work)
+        data["issues_at_work"] = [{name: value for name, value in row.items() if name != "id"} for row in rows]
+    return data
+
+
+def render_answer_form(kind: type, brief: Brief) -> str:
+    """Return how an answer of the type ``kind`` must look."""
+    form: str = PROMPTS["answers"][kind.__name__]
+    if brief.issues_at_work and kind in (Proposal, Revision):
+        return form.removesuffix("}") + str(PROMPTS["answers"]["ending_for_wish"])
+    return form
+
+
 def wrap_in_data_block(text: str) -> str:
     return f"{DATA_BLOCK_START}\n{text}\n{DATA_BLOCK_END}"
 
 
-def list_answer_fields(kind: type) -> dict[str, Any]:
+def list_answer_fields(kind: type, *, for_wish: bool = False) -> dict[str, Any]:
     """Return the fields of the answer type ``kind`` that a model fills in, with their types."""
-    return {name: hint for name, hint in get_type_hints(kind).items() if name != "lines_read"}
+    unasked = ("lines_read", *(() if for_wish else WISH_FIELDS))
+    return {name: hint for name, hint in get_type_hints(kind).items() if name not in unasked}
 
 
 def get_answer_fields(proposal: Proposal | None) -> dict[str, object]:
     """Return the fields of ``proposal`` that the planner wrote, without those that ecos sets."""
-    return {name: getattr(proposal, name) for name in list_answer_fields(Proposal)}
+    for_wish = bool(proposal and (proposal.concerned or proposal.reply))
+    return {name: getattr(proposal, name) for name in list_answer_fields(Proposal, for_wish=for_wish)}
 
 
 def parse_planner_answer(text: str, last_proposal: Proposal | None) -> Proposal:

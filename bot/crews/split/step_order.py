@@ -8,9 +8,10 @@ import json
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from enum import StrEnum
+from typing import Any
 
 from bot.crews.port import Step
-from bot.crews.proposal import Proposal
+from bot.crews.proposal import WISH_FIELDS, Proposal
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 
 MAX_PROPOSALS = 4
@@ -56,6 +57,9 @@ def find_next_role(done: Sequence[Step]) -> SplitRole | None:
         return None
     if parse_dataclass(Review, done[-1].answer).problems:
         return SplitRole.PLANNER
+    proposal = find_last_proposal(done)
+    if proposal and not proposal.issues and (proposal.concerned or proposal.reply):
+        return None  # The critic judges only issues.
     return None if SplitRole.CRITIC in roles else SplitRole.CRITIC
 
 
@@ -81,5 +85,10 @@ def find_last_proposal(done: Sequence[Step]) -> Proposal | None:
 
 def dump_prompt_json(value: object, indent: int | None = None) -> str:
     """Return ``value`` as JSON with ``<`` and ``>`` escaped, so that no text in it can end its block in a prompt."""
-    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), indent=indent, default=asdict)
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), indent=indent, default=_to_json_object)
     return text.replace("<", "\\u003c").replace(">", "\\u003e")
+
+
+def _to_json_object(record: Any) -> dict[str, object]:
+    # Older bots and workers refuse the keys of a wish.
+    return {name: value for name, value in asdict(record).items() if value or name not in WISH_FIELDS}

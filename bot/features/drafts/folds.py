@@ -30,6 +30,7 @@ from bot.features.drafts.table import (
     Draft,
     HandledSessions,
     SeenStatuses,
+    find_revision,
     get_seen_marks,
     list_open_drafts,
 )
@@ -43,6 +44,7 @@ from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
 from bot.state.feature_tables.model_usage import record_model_usage
 from bot.state.feature_tables.sessions import SESSIONS
+from bot.state.feature_tables.wishes import WISHES, WishStage, list_wishes
 from bot.state.fold.erasing import convert_origin_to_place
 from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
@@ -192,12 +194,30 @@ def _fold_draft_ended(branch: State, fact: DraftEnded, index: Index, now: Instan
     _mark_sources_handled(
         branch, draft, index, still_pending=fact.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE)
     )
+    _end_proposed_wishes(branch, draft, fact, index)
     if draft.quotes:
         _schedule_notes_erasure(branch, fact.draft, make_notes_place(fact.draft, draft.item), index)
         if draft.comment is not None:  # the webhooks of edits contain the notes too
             _schedule_notes_erasure(
                 branch, fact.draft, convert_origin_to_place(Origin(draft.item, draft.comment)), index
             )
+
+
+def _end_proposed_wishes(branch: State, draft: Draft, fact: DraftEnded, index: Index) -> None:
+    """End the wishes whose new issues were in ``draft``, unless a revision carries them on."""
+    wishes = list_wishes(draft.item, branch)
+    is_revised = fact.ending is DraftEndReason.REPLACED and find_revision(fact.draft, branch)
+    if not wishes or draft.purpose is not DraftPurpose.SPLIT or is_revised:
+        return
+    is_rejected = fact.ending is DraftEndReason.REJECTED and fact.provenance is not None
+    stage = WishStage.REJECTED if is_rejected else WishStage.UNANSWERED
+    updated = (
+        replace(wish, stage=stage)
+        if wish.stage is WishStage.PROPOSED and (draft.body or wish.draft == fact.draft)
+        else wish
+        for wish in wishes
+    )
+    WISHES.put(branch, draft.item, tuple(updated), index)
 
 
 def _mark_sources_handled(branch: State, draft: Draft, index: Index, *, still_pending: bool = False) -> None:

@@ -71,6 +71,7 @@ from bot.record.message import Message, MistakeNoted
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.wishes import WishNoted, WishStage, find_wish_of_draft
 from bot.vocabulary import IssueId, Permission
 
 
@@ -189,6 +190,12 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     item = report.item
     is_empty = report.fault is CrewFault.EMPTY
     ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),))
+    if wish := find_wish_of_draft(item, draft_id, situation.known):
+        is_routed = wish.stage is not WishStage.PLANNING
+        wish = replace(wish, stage=WishStage.UNANSWERED if is_routed else WishStage.FAILED, fault=report.fault)
+        ended += Decision((WishNoted(item, wish.key, wish),))
+        if not is_routed:  # The comment that says who gets it instead has the reason.
+            return ended
     failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose, issue_count=report.issue_count)
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)

@@ -82,6 +82,7 @@ AGENT_RUNS_FEATURE = Feature(
     rules=(
         rules.decide_runner_call,
         requests.decide_run_request,
+        requests.request_wished_issues,
         joint_rules.decide_together,
         merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,

@@ -6,6 +6,8 @@ The request itself starts nothing: a runner takes the issue later. This module d
 from collections.abc import Iterator
 
 from bot.features.claims.messages import WorkRefusalReason, WorkRefused
+from bot.features.split.facts import SPLITS
+from bot.features.split.rules import SplitAdvanced
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -17,6 +19,7 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.claims import GIVEN_BACK_BY
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
+from bot.state.feature_tables.wishes import WishStage, list_wishes
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -67,6 +70,20 @@ def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
     # The approval has the time of the text, so that an edit that ecos has not read yet withdraws it.
     approval = AgentWorkApproval(inbound.request.by, issue.updated_at)
     return Decision((TextApproved(item, approval), *facts))
+
+
+def request_wished_issues(inbound: Inbound, situation: Situation) -> Decision:
+    """Give the newly filed issues of a wish to the profile that works on the rest of their plan."""
+    if not isinstance(inbound, SplitAdvanced):
+        return EMPTY_DECISION
+    state = situation.known
+    split = SPLITS.of(state).get(inbound.item)
+    requests = (wish.run_request for wish in list_wishes(inbound.item, state) if wish.stage is WishStage.PROPOSED)
+    request = next(requests, None)
+    if request is None or split is None or split.undone:
+        return EMPTY_DECISION
+    issues = (part.item for part in split.parts if part.item and part.linked)
+    return Decision(tuple(RunRequested(issue, request) for issue in issues if issue not in RUN_REQUESTS.of(state)))
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

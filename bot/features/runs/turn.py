@@ -34,6 +34,8 @@ class TurnCause(StrEnum):
     """A check did not start, or failed for a reason outside the pull request, and must run again."""
     CATCHING_UP = "catching-up"
     """ecos has just started, or has yet to see the effect of something that just happened."""
+    WISH = "wish"
+    """The planner reads a person's wish for the plan."""
     RESERVED = "reserved"
     """The repair is left to the agent that made the pull request, for a limited time."""
     MERGING = "merging"
@@ -116,6 +118,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,
     TurnCause.CATCHING_UP: Mover.TIME,
+    TurnCause.WISH: Mover.TIME,
     TurnCause.RESERVED: Mover.TIME,
     TurnCause.MERGING: Mover.TIME,
     TurnCause.BACKOFF: Mover.TIME,

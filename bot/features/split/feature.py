@@ -16,9 +16,13 @@ from bot.features.split import (
 )
 from bot.features.split.copying import complete_outline, complete_passages
 from bot.features.split.passages.tables import FILED_PASSAGES, STORED_FILES
+from bot.features.split.wishes import rules as wish_rules
+from bot.features.split.wishes import texts as wish_texts
+from bot.features.split.wishes.watcher import WishWatcher
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.plans import FILED_LINES
+from bot.state.feature_tables.wishes import WISHES
 
 _PURPOSE = PurposeDefinition(
     DraftPurpose.SPLIT,
@@ -29,15 +33,16 @@ _PURPOSE = PurposeDefinition(
 
 SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, line_tracking.FOLD),
-    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES, FILED_PASSAGES, STORED_FILES),
-    message_renderers=texts.MESSAGE_RENDERERS,
+    folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
+    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES, FILED_PASSAGES, STORED_FILES, WISHES),
+    message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS),
     log_descriptions=(
         *facts.LOG_DESCRIPTIONS,
         rules.LOG_DESCRIPTION,
         recognition.LOG_DESCRIPTION,
         line_tracking.LOG_DESCRIPTION,
         *writes.LOG_DESCRIPTIONS,
+        *wish_texts.LOG_DESCRIPTIONS,
     ),
     item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),
@@ -48,9 +53,11 @@ SPLITTING = Feature(
         empty_plan.decide_closing,
         line_tracking.decide_lines_moved,
         recognition.link_found_part,
+        wish_rules.decide_submitted_wish,
+        wish_rules.decide_advanced_wish,
     ),
-    decision_inputs=(approval.NEEDS, rules.NEEDS, line_tracking.NEEDS, recognition.NEEDS),
-    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder),
+    decision_inputs=(approval.NEEDS, rules.NEEDS, line_tracking.NEEDS, recognition.NEEDS, wish_rules.NEEDS),
+    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder, WishWatcher),
     final_rules=(rules.list_split_actions,),
     extensions=(
         Extension(PURPOSES, _PURPOSE),

@@ -11,7 +11,7 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.step_order import SplitRole
-from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
+from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported, make_step_cause
 from bot.features.drafts.stamps import stamp_items
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
@@ -22,12 +22,15 @@ from bot.features.split.lookups import SplitLookups
 from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
+from bot.features.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
+from bot.record.payload import Received
+from bot.state.feature_tables.wishes import WishStage, find_wish_of_draft
 from bot.vocabulary import DraftId, IssueId
 
 if TYPE_CHECKING:
@@ -131,6 +134,8 @@ class SplitRunner(DraftRunner):
         if finished.proposal is not None:
             proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))
             verified = await lookups.verify_model_proposal(proposal, brief)
+        if brief.issues_at_work and not await self._log_wish_answer(draft_id, finished, verified):
+            return
         files = {} if verified and verified.issues else await self._fetch_files(brief, lookups)
         self._require_draft_and_brief(draft_id)
         caveats = lookups.describe_unseen_sources(brief)
@@ -141,11 +146,31 @@ class SplitRunner(DraftRunner):
         )
         # This raises if something was erased or hidden meanwhile.
         draft, _ = self._require_draft_and_brief(draft_id)
-        if verified is not None or brief.wish is None:  # Only a model can meet a wish.
+        # Only a model can meet a wish. One for a plan at work is not about the rest of that plan.
+        if brief.wish is None or (verified is not None and not brief.issues_at_work):
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
             split = add_outdated_section(split, item, self._build_audience(item))
         await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
+
+    async def _log_wish_answer(self, draft_id: DraftId, finished: Finished, verified: VerifiedProposal | None) -> bool:
+        """Log what the planner does about a wish, and return whether a proposal follows. Raises NoDraft."""
+        context = self._context
+        draft, brief = self._require_draft_and_brief(draft_id)
+        plan = draft.item
+        lookups = self._lookups[draft_id]
+        wish = find_wish_of_draft(plan, draft_id, context.state)
+        if wish is None or finished.proposal is None or verified is None:
+            raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble)
+        if wish.stage is not WishStage.PLANNING:  # The answer was logged before a restart.
+            return True
+        answer = check_answer(finished.proposal, verified, brief, lookups, self._build_audience(plan))
+        texts = (self._make_stored_text(answer.reply, plan),) if answer.reply else ()
+        step = await build_answer_step(draft, wish, answer, texts[0].id if texts else None, lookups)
+        cause = make_step_cause(draft_id, "wish")
+        await context.propose(Received(step), cause, texts)
+        await context.wait_for_decision(cause)
+        return self._get_unwritten_draft(draft_id) is not None
 
     async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> None:
         """Build the planner's brief, and log it as the first step. Raises ``NoDraft`` if there is nothing to plan."""
@@ -156,7 +181,10 @@ class SplitRunner(DraftRunner):
         if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
             raise NoDraft(CrewFault.EMPTY)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
-        stands = (*plan_stamp, *stamp_items((work.item for work in brief.work), item, context.state))
+        if wish := find_wish_of_draft(item, draft_id, context.state):
+            brief = await add_issues_at_work(brief, wish, lookups, self._build_audience(item))
+        shown = {*(work.item for work in brief.work), *(issue.id for issue in brief.issues_at_work)}
+        stands = (*plan_stamp, *stamp_items(shown, item, context.state))
         await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(brief), stands)
 
     async def _log_verifier_step(

@@ -11,6 +11,7 @@ from bot.crews.proposal import (
 )
 from bot.features.drafts.messages import WishNeedsModel
 from bot.features.split.comment import join_field_names
+from bot.features.split.earlier_work.waits import describe_waits
 from bot.features.split.facts import SPLITS, SplitPart
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -143,6 +144,10 @@ def _render_split_report(message: SplitReported, audience: Audience) -> str:
             waiting = audience.render_item_link(link.source)
             blocker = audience.render_item_link(link.target)
             rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=message.undone))
+    if not message.undone:
+        plans = (plan for plan, split in SPLITS.of(audience.state).items() if split.draft == message.draft)
+        needs = {part.key: part.waits_for for part in message.parts if part.item}
+        rows += describe_waits(needs, plans, audience, is_proposed=False)
     return texts.reported(
         draft=message.draft,
         rows=rows,

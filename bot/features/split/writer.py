@@ -15,6 +15,7 @@ from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
 from bot.features.split.copying import do_passages_add_to
 from bot.features.split.coverage import PlanCoverage
+from bot.features.split.earlier_work.waits import describe_waits
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
@@ -174,9 +175,11 @@ class _ProposalRenderer:
         issues, written = self._complete_issues(issues, verified.left_out)
         if hold_reasons := [*self._list_reasons_to_hold_plan()]:
             unticked_keys = [issue.key for issue in written]
+        needs = {checked.issue.key: checked.waits_for for checked in issues}
         opening = (
             f"## {self._say.title()}\n\n{signature}",
             *self._warn_of_repos_without_issue(issues),
+            *describe_waits(needs, [self._brief.target], self._audience, is_proposed=True),
             *self._describe_manual_steps(written),
             *self._warn_of_external_urls(issues),
             *self._explain_missing_copies(issues),
@@ -263,6 +266,8 @@ class _ProposalRenderer:
 
     def _list_meant_repos(self, issues: Sequence[CheckedIssue]) -> list[RepoId]:
         """List the repositories that were chosen for the plan, or else the others that a plan of one issue names."""
+        if self._brief.issues_at_work:
+            return []
         plan = self._brief.target
         given = list_given_repositories(plan, self._audience)
         if given or len(issues) != 1:
@@ -394,5 +399,6 @@ class _ProposalRenderer:
         listed = {entry.line for entry in verified.left_out}
         entries = [entry for entry in verified.left_out if entry.why or entry.line not in covered]
         entries += (LeftOut(line, "") for line in lines if line not in listed)
-        uncovered = [*self._coverage.list_uncovered(checked.issue for checked in issues)]
+        proposed = (checked.issue for checked in issues)
+        uncovered = [] if self._brief.issues_at_work else [*self._coverage.list_uncovered(proposed)]
         yield from render_left_out_sections(entries, problems, self._brief, self._audience, uncovered)

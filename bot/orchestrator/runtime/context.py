@@ -100,6 +100,7 @@ class WorkerContext:
         """The base URL of GitHub's web pages."""
         self.limits = limits
         self.crews = ports.crews
+        self.may_have_model = ports.may_have_model
         self.planning_profile = ports.planning_profile
         self.job_board = ports.job_board
         self.session = ports.session

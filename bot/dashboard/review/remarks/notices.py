@@ -8,6 +8,7 @@ from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.claims.messages import PlanStillStopped
 from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
+from bot.features.claims.repairs.wishes import WishAccepted
 from bot.record.message import Message
 from bot.work.stops import find_stopped_plan
 
@@ -17,6 +18,7 @@ MAX_NAMED_ITEMS = 5
 _SENT = message("Your remarks are sent. The agents get them with their next attempt.")
 _SOME_REFUSED = message("Not all remarks were sent. The others are still here, each with the reason.")
 _NOTICES: dict[type[Message], str] = {
+    WishAccepted: message("Your remarks are sent. The planner reads the one on the plan, and answers on this page."),
     RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
     RepairWaits: message(
         "The remarks that were sent must wait: an issue has used up its time or money. Answer its question to go on."

@@ -1,4 +1,4 @@
-"""Sends a viewer's remarks to the repairs that they are for. What is refused stays unsent, with the reason."""
+"""Sends a viewer's remarks to their repairs, or to the planner. What is refused stays unsent, with the reason."""
 
 import asyncio
 from collections import defaultdict
@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.blame import find_issue_of_line
 from bot.dashboard.review.remarks.notices import describe_sending
-from bot.dashboard.review.remarks.showing import map_sent_remarks
+from bot.dashboard.review.remarks.showing import is_for_planner, map_sent_remarks
 from bot.dashboard.review.remarks.unsent import NO_RIGHT, Remark, UnsentRemarks
 from bot.dashboard.review.rows import find_named_item
 from bot.dashboard.submitting import find_item_by_path, format_item_path, raise_if_refused, submit_for_decision
@@ -16,13 +16,16 @@ from bot.errors import Outage, UserMistake
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import NamedItem, PullReview
 from bot.features.claims.repairs.remarks import RemarksSubmitted, SentRemark
+from bot.features.claims.repairs.wishes import WishAccepted
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.split.wishes.inbounds import WishSubmitted
 from bot.record.message import Message
-from bot.record.text import Span, Text
+from bot.record.text import Span, Text, read_span
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import LinePlace
+from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.vocabulary import IssueId, Permission, UserId
 
@@ -85,6 +88,7 @@ class RemarkSender:
         self._pulls = {self._format_path(pull.item): pull for pull in review.pull_requests if pull.repairable}
         self._unreachable = [pull.item for pull in review.pull_requests if not pull.repairable]
         self._unreachable += [issue.item for issue in review.missing]
+        self._asks_planner = is_for_planner(unsent.plan, self._parts)
         self._batches: dict[IssueId, _Batch] = {}
         self._refusals: dict[Remark, str] = {}
         self._answers: list[Message] = []
@@ -108,13 +112,16 @@ class RemarkSender:
         # Another tab may have saved a remark meanwhile.
         left = (remark for remark in self._unsent.load() if remark not in sent)
         self._unsent.save({remark: self._refusals.get(remark, "") for remark in left})
-        missed = self._unreachable if any(not remark.pull for remark in sent) else []
+        missed = self._unreachable if not self._asks_planner and any(not remark.pull for remark in sent) else []
         return describe_sending(self._answers, missed, self._viewer, has_refusals=bool(self._refusals))
 
     async def _add_remark(self, remark: Remark) -> None:
         """Add ``remark`` to the batch of each of its pull requests, or to none. Raises UserMistake and Outage."""
         if len(remark.text) > MAX_ANSWER_LENGTH:
             raise UserMistake(_TOO_LONG)
+        if self._asks_planner and not remark.pull:
+            await self._submit_wish(remark.text)
+            return
         paths = [path for path in self._pulls if remark.pull in ("", path)]
         if not paths:
             raise UserMistake(_NO_PULL)
@@ -137,6 +144,21 @@ class RemarkSender:
             is_posted = pull == pulls[0] and not remark.is_on_github
             batch.waiting.append(routed)
             batch.remarks.append(self._build_sent_remark(routed, pull, thread if is_posted else None))
+
+    async def _submit_wish(self, words: str) -> None:
+        user = self._viewer.user
+        assert user is not None
+        plan = self._unsent.plan
+        if not (await self._viewer.role(plan.repo)).is_at_least(Permission.TRIAGE):
+            raise UserMistake(NO_RIGHT)
+        open_wishes = (wish for wish in list_wishes(plan, self._parts.state) if wish.is_with_planner)
+        if any(read_span(wish.words, self._viewer.audience.words) == words for wish in open_wishes):  # A double click.
+            self._answers.append(WishAccepted(plan))
+            return
+        text = self._parts.calls.build_text(words, plan)
+        answers = await submit_for_decision(self._parts, WishSubmitted(plan, user, Span(text.id, 0, len(words))), text)
+        raise_if_refused(answers, plan, self._viewer)
+        self._answers += answers
 
     async def _find_joined_issue(self, remark: Remark, pull: IssueId, review: PullReview) -> str:
         """Return the issue of a joint run whose repair gets ``remark``, or an empty string for the whole ``pull``."""

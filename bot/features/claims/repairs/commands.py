@@ -18,6 +18,7 @@ from bot.features.claims.repairs.counting import build_count_facts, reset_count_
 from bot.features.claims.repairs.facts import RepairNoted, TurnsRecounted
 from bot.features.claims.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
 from bot.features.claims.repairs.tracking import list_repair_read_keys
+from bot.features.claims.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -38,6 +39,7 @@ from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitt
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
+from bot.record.snapshots import Actor
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
@@ -53,6 +55,7 @@ from bot.state.feature_tables.repairs import (
     get_repair_state,
     is_agent_pull,
 )
+from bot.state.feature_tables.wishes import Wish
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
@@ -61,10 +64,9 @@ from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers
 from bot.work.stops import find_stopped_plan, has_own_stop
+from bot.work.wishes import takes_wishes
 
 TEXTS = MessageTemplates(__file__)
-REMARK_KEY_PREFIX = "remark:"
-"""Begins the key of a request from the review page. That page limits their number itself."""
 MAX_WISHES_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 
@@ -159,10 +161,12 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
+    by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
+    if PlanTakesWishes(item) in situation.observed.details and not by_agent:
+        return _handle_wish_for_plan(command, item, speaker, situation)
     pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
     if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
         return CommandAnswer(RepairRefused(item))
-    by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     wish = _find_wish(command, pull, speaker, situation)
     named_issue = item if find_joined_pull(item, state) == pull else None
     request = Request(
@@ -174,6 +178,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         issue=named_issue,
         login=speaker.provenance.login,
         text=speaker.text if speaker.origin and speaker.origin.item == pull else None,
+        thread=speaker.origin.item if speaker.origin else None,
     )
     repair = get_repair_state(pull, state)
     with_wishes = [
@@ -193,6 +198,24 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         return CommandAnswer(None, (RepairNoted(pull, repair),))
     readers = speaker.repository.id if speaker.repository else None
     return admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
+
+
+def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    instruction = _find_wish(command, None, speaker, situation)
+    if instruction is None:
+        return CommandAnswer(WishRefused(lacks_words=True))
+    if speaker.was_answered:  # The planner got it before a restore.
+        return CommandAnswer(None)
+    wish = Wish(
+        key=f"{situation.cause}:{speaker.origin.comment if speaker.origin else 0}:{instruction.words.start}",
+        by=Actor(speaker.provenance.by, speaker.provenance.login),
+        words=instruction.words,
+        at=situation.now,
+        written=speaker.at,
+    )
+    answer = admit_wish(plan, wish, situation.known)
+    is_on_plan = speaker.origin is not None and speaker.origin.item == plan
+    return replace(answer, message=None) if answer.facts and is_on_plan else answer
 
 
 def admit_request(
@@ -223,7 +246,9 @@ def admit_request(
     return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts))
 
 
-def _find_wish(command: Repair, pull: IssueId, speaker: Speaker, situation: Situation) -> RepairInstruction | None:
+def _find_wish(
+    command: Repair, pull: IssueId | None, speaker: Speaker, situation: Situation
+) -> RepairInstruction | None:
     """Return the instructions given with the command, or ``None`` if there are none to store.
 
     Those that are written on the pull request are not stored, since the agent reads them there anyway.
@@ -236,7 +261,18 @@ def _find_wish(command: Repair, pull: IssueId, speaker: Speaker, situation: Situ
     return RepairInstruction(build_claim_holder(speaker, situation.known), words)
 
 
-async def _store_typed_wish(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+async def _gather_details(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Store typed instructions, and find the plans among the items to repair, which takes the whole state."""
+    details, texts = _store_typed_wish(request)
+    state = request.state
+    items = {
+        _find_target_item(command, thread, state) for command, thread in request.commands if isinstance(command, Repair)
+    }
+    plans = (item for item in sorted(filter(None, items)) if takes_wishes(item, state))
+    return (*details, *map(PlanTakesWishes, plans)), texts
+
+
+def _store_typed_wish(request: GatherRequest) -> GatheredDetails:
     """Store the instructions for a repair that were typed on the terminal or on the dashboard.
 
     The stored text is erased together with the item that it is about.
@@ -302,7 +338,7 @@ COMMAND_HANDLER = CommandHandler(
         (command.target,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.PUSHED)
     ),
 )
-NEEDS = DecisionNeeds(lambda *_: (), ask=_store_typed_wish)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_details)
 MESSAGE_RENDERERS = (
     MessageRenderer(RepairRefused, _render_repair_refused),
     MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),

@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator
 
-from bot.features.claims.repairs.commands import REMARK_KEY_PREFIX, RepairRefused, admit_request, list_request_read_keys
+from bot.features.claims.repairs.commands import RepairRefused, admit_request, list_request_read_keys
 from bot.features.claims.repairs.remark_comments import PostRemark
+from bot.features.claims.repairs.wishes import REMARK_KEY_PREFIX
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -95,6 +96,7 @@ def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Req
             written=situation.now,
             wish=RepairInstruction(ClaimHolder(login=inbound.by.login), remark.words, remark.place),
             issue=remark.issue if is_joint else None,
+            thread=remark.thread,
         )
         requests.append(request)
     return requests

@@ -28,6 +28,7 @@ from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
 from bot.vocabulary import DraftId, RepoId, Visibility
+from bot.work.wishes import map_commits_for_planner
 
 _CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
 _PromptRenderer = Callable[[Proposal | None, str, CoveredRepos], str]
@@ -53,7 +54,8 @@ class AgentPlanning:
     async def make_proposal(self, *, is_from_terminal: bool) -> Finished:
         """Return the agent's proposal, which is not verified yet, or why there is none."""
         wanted = material.list_wanted_repositories(self.brief, self._audience)
-        repos = self.lookups.code_tools.admit_checkouts(wanted)
+        repos_at_work = [issue.id.repo for issue in self.brief.issues_at_work]
+        repos = self.lookups.code_tools.admit_checkouts([*wanted, *repos_at_work])
         reading = await self._build_reading(repos)
         open_lines = await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience))
         surroundings = await self.lookups.describe_surroundings(self.brief, repos)
@@ -70,7 +72,7 @@ class AgentPlanning:
             subject=self.draft,
             item=self.brief.target,
             owners=(self.profile,),
-            repos=frozenset([self.brief.target.repo, *repos]),
+            repos=frozenset([self.brief.target.repo, *repos, *repos_at_work]),
             needs_grant=True,
             is_personal=True,
             readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
@@ -92,11 +94,16 @@ class AgentPlanning:
     async def _build_reading(self, repos: Sequence[RepoId]) -> ReadingJob:
         state = self.context.state
         plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
+        commits = map_commits_for_planner(self.brief.target, state)
+        checkouts = tuple(
+            replace(checkout, commit=commits.get(RepoId(checkout.id), ""))
+            for checkout in material.name_checkouts(repos, state)
+        )
         return ReadingJob(
             name=self.draft,
             profile=self.profile,
             item=str(get_issue_ref(state, self.brief.target)),
-            checkouts=material.name_checkouts(repos, state),
+            checkouts=checkouts,
             files=(plan_file, *await self._fetch_neighbours()),
             shareable_repositories=(),
         )
@@ -193,4 +200,5 @@ def _list_texts(proposal: Proposal) -> set[str]:
         *(text for issue in proposal.issues for text in (issue.title, issue.body, *issue.skills)),
         *(entry.why for entry in proposal.left_out),
         *(dependency.why for dependency in proposal.dependencies),
+        *filter(None, [proposal.reply]),
     }

@@ -3,13 +3,16 @@
 from collections.abc import Mapping
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, Proposal
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, Proposal, Revision
 from bot.crews.split.planner_task import (
     PROMPTS,
     describe_plan,
+    describe_wish,
     get_answer_fields,
     number_lines,
+    render_answer_form,
     render_instructions,
+    render_wish_instructions,
     wrap_in_data_block,
 )
 from bot.crews.split.step_order import SplitRole, dump_prompt_json
@@ -31,10 +34,13 @@ def render_agent_prompt(
     plan_path = f"{INPUT_FOLDER}/{PLAN_FILE}"
     data = {**describe_plan(brief, text=f"see {plan_path}"), **surroundings}
     blocks = [
+        texts["heading_for_wish" if brief.issues_at_work else "heading"],
         texts["opening"].format(inputs=INPUT_FOLDER, answer=ANSWER_FILE),
         PROMPTS["agents"][SplitRole.PLANNER]["backstory"],
         render_instructions(SplitRole.PLANNER, MAX_PROPOSED_ISSUES),
         PROMPTS["research"],
+        texts["unmerged"],
+        PROMPTS["named_items"] if surroundings.get("named_items") else "",
         _render_data(data),
     ]
     if len(brief.text) <= MAX_INLINE_PLAN_CHARS:
@@ -43,14 +49,13 @@ def render_agent_prompt(
     else:
         blocks.append(f"Read the plan's text in `{plan_path}`, to its last line.")
     if brief.wish:
-        wish = {"wish": brief.wish.words, "unticked": brief.wish.unticked}
-        blocks += [PROMPTS[SplitRole.PLANNER]["wish"], _render_data(wish)]
+        blocks += [render_wish_instructions(SplitRole.PLANNER, brief.wish), _render_data(describe_wish(brief.wish))]
     blocks.append(correction)
     if last_proposal:
         blocks.append(_render_data({"proposal": get_answer_fields(last_proposal)}))
     blocks += [
         texts["closing"].format(answer=ANSWER_FILE),
-        PROMPTS["answers"]["Revision" if last_proposal else "Proposal"],
+        render_answer_form(Revision if last_proposal else Proposal, brief),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 

@@ -22,6 +22,7 @@ from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, RepoId, Visibility
+from bot.work.wishes import map_commits_for_planner
 
 MAX_README_CHARS = 3_000
 MAX_REPOS_IN_WARNING = 20
@@ -78,6 +79,7 @@ class CodeTools:
         repository = state.repositories[repo]
         if repository.installation is None or not may_show_code(state, repo, self._plan.repo):
             return None
+        commit = commit or map_commits_for_planner(self._plan, state).get(repo)
         return await self._files.check_out(repo, repository.installation, repository.snapshot.name, commit)
 
     async def answer_tool_call(self, lookup: LookupKind, question: FileQuestion) -> ToolAnswer:
@@ -134,6 +136,7 @@ class CodeTools:
         state = self._context.state
         plan = self._plan.repo
         seen = [(repo, tuple(texts)) for repo, texts in self.seen_texts.items()]
+        seen += [(issue.id.repo, (issue.summary,)) for issue in brief.issues_at_work]
         earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
         for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.

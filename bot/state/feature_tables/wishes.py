@@ -1,0 +1,95 @@
+"""The table of what people wish for plans that agents work on. ``features/split/wishes`` moves each wish on."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.record.draft import CrewFault
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.record.text import Span
+from bot.state.feature_tables.run_requests import RunRequest
+from bot.state.model import State
+from bot.state.tables import FeatureTable, prefer_new_item_row
+from bot.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
+
+
+class WishStage(StrEnum):
+    """How far a wish has got."""
+
+    WAITING = "waiting"
+    PLANNING = "planning"
+    FAILED = "failed"
+    """The planner gave no usable answer, and ecos is about to go on without one."""
+    PROPOSED = "proposed"
+    """Its new issues wait for an approval, or are being filed."""
+    FILED = "filed"
+    REJECTED = "rejected"
+    ANSWERED = "answered"
+    UNANSWERED = "unanswered"
+
+
+@dataclass(frozen=True, slots=True)
+class Wish:
+    """A person's words on a whole plan, and what became of them."""
+
+    key: str
+    by: Actor
+    words: Span
+    at: Instant
+    """When ecos read it."""
+    written: Instant
+    wants_issues: bool = False
+    """Whether it was made as an addition to the plan, which only a planner can meet."""
+    stage: WishStage = WishStage.WAITING
+    draft: DraftId | None = None
+    """The split in which the planner reads it."""
+    run_request: RunRequest | None = None
+    """The request that its new issues get."""
+    fault: CrewFault | None = None
+    reply: TextId | None = None
+    """The planner's own words."""
+    sources: tuple[RepoId, ...] = ()
+    """The repositories whose code ``reply`` may describe."""
+    recipients: tuple[IssueId, ...] = ()
+    """The issues, or whole pull requests, that it is for."""
+    pending: tuple[IssueId, ...] = ()
+    """The recipients that have no pull request yet."""
+    unbegun: tuple[IssueId, ...] = ()
+    """The recipients that read it with their task, and so need no repair."""
+    missed: tuple[IssueId, ...] = ()
+    """What it concerns and cannot reach: the person has no right there, or the item was closed."""
+
+    @property
+    def is_with_planner(self) -> bool:
+        return self.stage in (WishStage.WAITING, WishStage.PLANNING, WishStage.FAILED)
+
+    @property
+    def is_unanswered(self) -> bool:
+        """Whether a part of it has reached nobody, and will not by itself."""
+        return self.stage is WishStage.UNANSWERED or bool(self.missed)
+
+
+WISHES = FeatureTable("wishes", IssueId, tuple[Wish, ...], whole=True, carried=prefer_new_item_row)
+"""The wishes for each plan, oldest first."""
+
+
+@kind("wish-noted")
+class WishNoted(Fact):
+    """The wish ``key`` for the plan ``item`` is new or has changed. Without ``wish``, it is forgotten."""
+
+    item: IssueId
+    key: str
+    wish: Wish | None
+
+
+def list_wishes(plan: IssueId, state: State) -> tuple[Wish, ...]:
+    return WISHES.of(state).get(plan, ())
+
+
+def find_wish_of_draft(plan: IssueId, draft: DraftId, state: State) -> Wish | None:
+    return next((wish for wish in list_wishes(plan, state) if wish.draft == draft), None)
+
+
+def may_grow_by_wish(plan: IssueId, state: State) -> bool:
+    """Return whether a wish for ``plan`` is with the planner, or its new issues are not filed yet."""
+    return any(wish.is_with_planner or wish.stage is WishStage.PROPOSED for wish in list_wishes(plan, state))

@@ -1,0 +1,82 @@
+"""Says which plans take wishes, and which of their issues and pull requests a wish can reach."""
+
+from collections import Counter
+from collections.abc import Iterable
+
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
+from bot.state.feature_tables.deliveries import list_pull_deliveries
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_active_joint_run
+from bot.state.feature_tables.repairs import takes_remarks
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.wishes import WISHES, Wish, may_grow_by_wish
+from bot.state.model import State
+from bot.vocabulary import IssueId, RepoId
+from bot.work.manual_steps import is_manual_step
+from bot.work.plan import find_contained_work
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+
+
+def list_open_issues(plan: IssueId, state: State) -> list[IssueId]:
+    """List the open issues of ``plan`` that an agent could work on, as far as its readers may know of them."""
+    work = build_work_for_readers(state, plan.repo)
+    return [
+        item
+        for item in sorted(find_contained_work(plan, work))
+        if is_open_issue_in_served_repo(item, state) and item not in DROPS.of(state)
+        if not is_manual_step(item, state)
+        if find_pull_for_wish(item, state) or not work.find_open_child_work_items(item)
+    ]
+
+
+def takes_wishes(plan: IssueId, state: State) -> bool:
+    """Return whether ``plan`` has open issues that were given to agents, and no pull request of its own."""
+    if not is_open_issue_in_served_repo(plan, state) or find_pull_for_wish(plan, state):
+        return False
+    return any(
+        has_active_joint_run(plan, state)
+        or issue in RUN_REQUESTS.of(state)
+        or issue in AGENT_RUNS.of(state)
+        or find_pull_for_wish(issue, state)
+        for issue in list_open_issues(plan, state)
+    )
+
+
+def has_choice_of_issues(plan: IssueId, state: State) -> bool:
+    """Return whether it takes a planner to tell which issue of ``plan`` a wish is for."""
+    return len(list_open_issues(plan, state)) > 1
+
+
+def find_pull_for_wish(item: IssueId, state: State) -> IssueId | None:
+    """Return the pull request that has the work of ``item``, or is ``item``, if an agent can repair it."""
+    member = JOINT_RUN_MEMBERS.of(state).get(item)
+    if member and member.pull is None:
+        return None
+    pulls = (item, *sorted(find_closing_items(item, state)))
+    return next((pull for pull in pulls if pull.repo == item.repo and takes_remarks(pull, state)), None)
+
+
+def map_commits_for_planner(plan: IssueId, state: State) -> dict[RepoId, str]:
+    """Return the head of the plan's branch in each repository that has exactly one, while a wish is being planned."""
+    if not may_grow_by_wish(plan, state):
+        return {}
+    found = {find_pull_for_wish(issue, state) for issue in list_open_issues(plan, state)}
+    pulls = [pull for pull in found if pull and pull in state.head_commits and list_pull_deliveries(pull, state)]
+    counts = Counter(pull.repo for pull in pulls)
+    return {pull.repo: state.head_commits[pull] for pull in pulls if counts[pull.repo] == 1}
+
+
+def list_wishes_above(pulls: Iterable[IssueId], state: State) -> list[tuple[IssueId, Wish]]:
+    """List the wishes for the plans that ``pulls`` do work of, each after its plan."""
+    table = WISHES.of(state)
+    if not table:
+        return []
+    work = build_work_for_readers(state, None)
+    issues = {issue for pull in pulls for issue in list_issues_closed_by(pull, state)}
+    return [
+        (plan, wish)
+        for plan in sorted(table)
+        if work.is_open(plan) and not issues.isdisjoint(find_contained_work(plan, work))
+        for wish in table[plan]
+    ]
