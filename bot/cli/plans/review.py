@@ -79,6 +79,10 @@ def _show_doubts(review: Review) -> None:
         print_safe_text(f"\n{harm}")
     for line in format_conversation(review.conversation):
         print_safe_text(line)
+    for wish in review.wishes:
+        print_safe_text(f"\nA wish of {wish.by}: {' '.join(wish.text.split())}\n  {wish.outcome}")
+        if wish.planner_reply:
+            print_safe_text(f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}")
     if review.plan_review:
         print_safe_text("\n".join(("", *format_plan_review(review.plan_review))))
     _show_verdicts(review, Verdict.WORTH_A_LOOK)

@@ -36,6 +36,7 @@ from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.texts import describe_turn
 from bot.features.runs.verdicts.stored import has_untested_commits, list_delivered_commits
+from bot.features.split.wishes.texts import describe_wishes
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep
@@ -91,6 +92,7 @@ def describe_review(
         uncounted_ticked=len(progress.ticked_uncounted_tasks),
         pull_requests=pulls,
         verdicts=list_verdicts(pulls),
+        wishes=describe_wishes(plan, audience, language),
         plan_review=describe_plan_review(plan, audience, language),
         harmed_branches=describe_harmful_landings(plan, audience, language),
         conversation=describe_conversation(plan, None, audience),

@@ -7,6 +7,7 @@ from bot.features.merging.arguments import CheckSummary, PinFinding
 from bot.features.runs.plan_review.report import PlanReviewReport
 from bot.features.runs.turns.texts import TurnDescription
 from bot.features.runs.verdicts.wording import Remark, WordedVerdict
+from bot.features.split.wishes.texts import WishRow
 from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
@@ -244,6 +245,7 @@ class Review:
     """In merge order."""
     verdicts: list[VerdictRow]
     """The most doubtful comes first."""
+    wishes: list[WishRow]
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]
     conversation: Conversation

@@ -19,9 +19,11 @@ from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
 from bot.state.feature_tables.replies import list_standing_replies
+from bot.state.feature_tables.wishes import WishStage
 from bot.state.model import State
 from bot.vocabulary import CommentId, Instant, IssueId, ItemState, TextId
 from bot.work.manual_steps import is_manual_step
+from bot.work.wishes import list_wishes_above
 
 
 class CaveatKind(StrEnum):
@@ -33,6 +35,9 @@ class CaveatKind(StrEnum):
     UNREAD_COMMENTS = "unread-comments"
     ANSWERED_UNCHANGED = "answered-unchanged"
     UNREAD_COMMAND = "unread-command"
+    WISH_WITH_PLANNER = "wish-with-planner"
+    WISH_PROPOSED = "wish-proposed"
+    WISH_UNANSWERED = "wish-unanswered"
     RETEST_DUE = "retest-due"
     REPAIR_DUE = "repair-due"
     WORK_REMOVED = "work-removed"
@@ -71,8 +76,21 @@ def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeC
         *(MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)),
         *(MergeCaveat(pull, CaveatKind.UNCOVERED_FOLDERS) for pull in pulls if has_uncovered_work(pull, state)),
         *list_unfinished_pulls(pulls, state),
+        *_list_open_wishes(pulls, state),
         *(MergeCaveat(item, CaveatKind.ANSWERED_UNCHANGED) for item in _list_answered_items(pulls, state)),
     ]
+
+
+def _list_open_wishes(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:
+    caveats = []
+    for plan, wish in list_wishes_above(pulls, state):
+        if wish.is_with_planner:
+            caveats.append(MergeCaveat(plan, CaveatKind.WISH_WITH_PLANNER))
+        elif wish.stage is WishStage.PROPOSED:
+            caveats.append(MergeCaveat(plan, CaveatKind.WISH_PROPOSED))
+        elif wish.is_unanswered or wish.pending:
+            caveats.append(MergeCaveat(plan, CaveatKind.WISH_UNANSWERED))
+    return [*dict.fromkeys(caveats)]
 
 
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[MergeCaveat]:

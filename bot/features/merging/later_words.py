@@ -10,10 +10,12 @@ from bot.frozen import dataclass
 from bot.github.changes import ChangedComment, ListEndpoint, Review
 from bot.github.objects import GitHubAccount, parse_review_verdict, to_actor, to_instant
 from bot.record.snapshots import Verdict
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
 from bot.state.feature_tables.repairs import RepairReason, get_repair_state
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
+from bot.work.wishes import list_wishes_above
 
 MIN_WAIT_FOR_COMMAND = Duration(30_000)
 """How long any new command holds up a merge. ecos can learn that a thread has changed before it reads the comment."""
@@ -33,7 +35,11 @@ class _Text:
 
 def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bool:
     """Return whether ecos has read a later review or ``/ecos repair``. Its own repairs and tests do not count."""
-    return any(
+    has_later_wish = any(
+        wish.at > merge_request.informed_at and wish.written >= merge_request.informed_second
+        for _, wish in list_wishes_above([pull], state)
+    )
+    return has_later_wish or any(
         request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
         and not request.by_agent
         and request.at > merge_request.informed_at
@@ -71,7 +77,8 @@ async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteReposit
     pull = candidate.pinned.pull
     state = candidate.audience.state
     plans = (item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request)
-    threads = {pull, *list_issues_of_pull(pull, state), *plans}
+    joint_plans = (member.plan for member in list_pull_members(pull, state).values())
+    threads = {pull, *list_issues_of_pull(pull, state), *plans, *joint_plans}
     since = max(candidate.request.informed_second, candidate.now - MAX_WAIT_FOR_COMMAND)
     return await _fetch_comments(pull, threads, since, remote, state=state)
 

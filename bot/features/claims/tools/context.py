@@ -19,6 +19,7 @@ from bot.features.claims.tools.earlier_work import list_earlier_work
 from bot.features.claims.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
+from bot.features.claims.tools.wishes import list_early_wishes
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
@@ -212,7 +213,7 @@ async def build_context_report(
         result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in other_issues]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
-    result["plan_comments"] = await collector.list_plan_comments(nearest_plans)
+    result["plan_comments"] = [*list_early_wishes(caller, item), *await collector.list_plan_comments(nearest_plans)]
     blockers = list_blockers(item, other_issues, work)
     result["blockers"] = await collector.describe_blockers(blockers, work)
     result["earlier_work"], collector.left_out["earlier_work"] = await list_earlier_work(
