@@ -2,6 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
+from bot.features.claims.repairs.wishes import add_other_recipients
 from bot.github.evidence.job_log import clean_output
 from bot.messaging.events.formats import format_timestamp
 from bot.record.text import read_span
@@ -41,7 +42,7 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
             by=wish.by.login,
             origin=passage.origin,
             at=format_timestamp(request.at),
-            text=passage.get_readable_text(),
+            text=add_other_recipients(passage.get_readable_text(), request.key, state),
         )
         if request.issue:
             row["issue"] = str(caller.format_item_name(request.issue))
