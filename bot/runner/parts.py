@@ -8,6 +8,7 @@ from typing import Literal
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import RunnerJob
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import UnpublishedChange
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.summary import SummaryStore
@@ -114,7 +115,7 @@ class RunnerParts:
         context: ContextReport,
         conflicts: Sequence[str] = (),
         siblings: Sequence[SiblingNote] = (),
-        undone_edits: Sequence[str] = (),
+        unpublished: Sequence[UnpublishedChange] = (),
         *,
         old_failures: Sequence[str] = (),
     ) -> str:
@@ -139,7 +140,8 @@ class RunnerParts:
             summary_file=summary_file,
             was_edited=saved.is_outdated(job.text_digest),
             siblings=siblings,
-            undone_edits=undone_edits,
+            unpublished=[change for change in unpublished if change.may_be_work],
+            is_joint=job.joint is not None,
             has_changed_dependency="dependency-changed" in job.needs_repair and not job.tries_pins,
             dropped=job.dropped,
             earlier_decisions=self.get_agent_summary(job).read_report(job.turn).decisions,

@@ -21,6 +21,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import SUMMARY_END_MARKER
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.intent import apply_lone_title, record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
@@ -34,7 +35,10 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.prompts.task import QUESTION_PREFIX
 from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
 from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.system.tasks import cancel_and_wait
@@ -339,10 +343,15 @@ class AttemptExecutor:
             return AttemptResult(ending, agent_exit.detail)
         has_finished = agent_exit.kind == "exited"
         words = self._parts.get_agent_summary(self.job).read_text(self.job.turn)
+        if has_finished and (returned := await self._return_shelved_work(workspace, words)):
+            return returned
+        if has_finished and self.job.turn and workspace.get_intent(self.job.turn).title:
+            await self.claim.ensure_still_valid()
+            words = f"{words}\n\n{await apply_lone_title(self._parts, self.job, workspace, context)}".strip()
         if has_finished and words and await self._has_left_remarks_unchanged(workspace):
             return await self._accept_reply(workspace, context, agent_exit, words)
         question = await find_question(words, self.job, workspace, has_finished=has_finished)
-        if await post_question(self._parts, self.job, workspace, question):
+        if question and await self._ask(workspace, question):
             return _ASKED
         if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
@@ -369,7 +378,7 @@ class AttemptExecutor:
             if self.job.has_fallback:  # The bot hands the work over after this ending.
                 return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
             self._save_result(result)
-            return _ASKED if await post_question(self._parts, self.job, workspace, words) else result
+            return _ASKED if await self._ask(workspace, words) else result
         if agent_exit.kind == "crashed" and result.ending in (
             AgentAttemptEnding.NO_CHANGE,
             AgentAttemptEnding.TESTS_FAILED,
@@ -378,6 +387,19 @@ class AttemptExecutor:
                 ending=AgentAttemptEnding.CRASHED, detail=f"{agent_exit.detail}, and {result.detail}"
             )
         return result
+
+    async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
+        """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""
+        may_go_on = not (self._is_last_attempt or QUESTION_PREFIX in words)
+        if not (may_go_on and await workspace.take_return_of_shelved_work(self.job.turn)):
+            return None
+        await self.claim.ensure_still_valid()
+        summary = sanitize_text(self._parts, self.job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
+        return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch", summary)
+
+    async def _ask(self, workspace: Workspace, words: str) -> bool:
+        question = await add_unpublished_list(self._parts, self.job, workspace, words)
+        return await post_question(self._parts, self.job, workspace, question)
 
     async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
         """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
@@ -397,6 +419,7 @@ class AttemptExecutor:
         did_work = not may_be_outage(words, is_in_asked_form=is_in_asked_form)
         if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
             return fault
+        words = await add_unpublished_list(self._parts, self.job, workspace, words)
         reply = sanitize_text(self._parts, self.job, workspace, words)
         add_to_log(self._files.log, f"--- its reply:\n{reply}")
         self._files.update_attempt(before="", misses_edit=False, reply=reply[: runs.MAX_SUMMARY_CHARS])
@@ -418,12 +441,13 @@ class AttemptExecutor:
         """
         summary = self._parts.get_agent_summary(self.job)
         summary.begin_turn(self.job.turn, continues_work=workspace.has_unpublished_commit)
+        await record_task(self.job, workspace, context)
         prompt = self._parts.build_prompt(
             self.job,
             context,
             conflicts,
             surroundings.describe_for_agent(),
-            workspace.undone_edits,
+            await workspace.list_unpublished(get_earlier_unpublished(self.job)),
             old_failures=await self._tester.list_old_failures(workspace),
         )
         self._files.update_attempt(
@@ -441,6 +465,7 @@ class AttemptExecutor:
             self._tester.build_launch_job(workspace, surroundings), prompt, self.claim.progress
         )
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
+        await record_summary(self._parts, self.job, workspace)
         return agent_exit
 
     async def _detect_profile_fault(
