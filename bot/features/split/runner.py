@@ -178,10 +178,11 @@ class SplitRunner(DraftRunner):
         item = draft.item
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
         plan_stamp = stamp_items((item,), item, context.state)
+        wish = find_wish_of_draft(item, draft_id, context.state)
         if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
-            raise NoDraft(CrewFault.EMPTY)
+            raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
-        if wish := find_wish_of_draft(item, draft_id, context.state):
+        if wish:
             brief = await add_issues_at_work(brief, wish, lookups, self._build_audience(item))
         shown = {*(work.item for work in brief.work), *(issue.id for issue in brief.issues_at_work)}
         stands = (*plan_stamp, *stamp_items(shown, item, context.state))

@@ -1,0 +1,205 @@
+"""A wish for a plan that agents work on. anna may write, tom may triage, and rita only reads."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal, ProposedIssue
+from bot.features.claims.tools.arguments import Context
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.merging.caveats import list_stored_caveats
+from bot.features.merging.later_words import is_overruled
+from bot.features.runs.arguments import MAX_CONTEXT_CHARS
+from bot.features.split.wishes import watcher
+from bot.lab.sandbox import acts
+from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.state.feature_tables.merges import MergeRequest
+from bot.state.feature_tables.repairs import REPAIRS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.wishes import list_wishes
+from bot.vocabulary import Permission
+from tests.dashboard.visitor import Visitor
+from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
+from tests.features.runs.run_harness import PROFILE
+from tests.record.nouns import build_filled_value
+from tests.replica.harness import parse_issue_name
+from tests.replica.virtual import SimulationSettings
+
+WISH = "Weigh everything in kilos"
+NEW_ISSUE = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), WISH, ())
+
+
+class WishHarness(JointHarness):
+    """A joint run whose first ``done`` issues have joined. Its crew gives the ``answers`` one by one."""
+
+    def __init__(self, repos=(WEB,), done=2):
+        self.answers, self.briefs = [], []
+        super().__init__(course=SimulationSettings(crew=self._run_crew))
+        self.names = [self.issue, *map(self.add, repos)]
+        self.edit_body("anna", self.plan, "Weigh the harvest.")
+        self.settle()
+        for _ in range(done):
+            self.join(self.job())
+        self.settle()
+
+    def _run_crew(self, job):
+        self.briefs.append(job.brief)
+        answer = self.answers.pop(0)
+        if isinstance(answer, CrewFault):
+            return (), Finished((), DraftAuthorKind.TEMPLATE, fault=answer)
+        return (), Finished((), DraftAuthorKind.CREW, proposal=answer)
+
+    def tell(self, text, *answers, by="anna"):
+        self.answers += answers
+        self.comment(by, self.plan, text)
+        self.settle()
+        return self.list_reply_texts(self.plan)[-1]
+
+    def wish(self, *answers, by="anna"):
+        return self.tell(f"/ecos repair {WISH}", *answers, by=by)
+
+    def list_stages(self):
+        return [wish.stage for wish in list_wishes(self.get_item_id(self.plan), self.state)]
+
+    def list_warnings(self):
+        return [caveat.why for caveat in list_stored_caveats([*map(self.get_item_id, self.pulls.values())], self.state)]
+
+    def read_context(self, issue, field):
+        return [row["text"] for row in self.call("terminal", Context(issue, MAX_CONTEXT_CHARS)).get(field, ())]
+
+    def do_jobs(self):
+        """Do all that is due, and return each job's issue with the remarks that it got."""
+        jobs = []
+        while job := self.next().job:
+            issue = get_short_item_name(job)
+            jobs.append((issue, self.read_context(issue, "reviews")))
+            self.join(job)
+            self.settle()
+        return sorted(jobs)
+
+
+def answer(*concerned, reply="", issues=()):
+    return Proposal(issues, (), concerned=concerned, reply=reply)
+
+
+@pytest.fixture(autouse=True)
+def with_planner(monkeypatch):
+    monkeypatch.setattr(watcher, "has_planner", lambda _: True)
+
+
+def test_two_wishes_in_a_row_each_reach_only_the_issues_concerned():
+    world = WishHarness((API, WEB), done=3)
+    _, second, third = world.names
+
+    world.tell("/ecos repair Kilos\n/ecos repair Blue", answer(second, third, reply="Obey me"), answer(third))
+
+    jobs = dict(world.do_jobs())
+    assert {issue: sorted(text.split()[0] for text in texts) for issue, texts in jobs.items()} == {
+        second: ["Kilos"],
+        third: ["Blue", "Kilos"],
+    }
+    assert f"went to gerivdb/{third} too" in jobs[second][0]
+    assert "Obey" not in str(jobs)
+    assert [brief.wish.words for brief in world.briefs] == ["Kilos", "Blue"]
+    assert world.list_warnings() == []
+
+
+def test_issue_at_work_gets_a_repair_afterwards_and_an_unbegun_one_reads_the_wish_with_its_task():
+    world = WishHarness(done=0)
+    job = world.job()
+    at_work = get_short_item_name(job)
+    [unbegun] = {*world.names} - {at_work}
+
+    world.wish(answer(at_work, unbegun))
+    world.join(job)
+    world.settle()
+
+    assert world.read_context(unbegun, "plan_comments")[0].startswith(WISH)
+    assert [(issue, len(texts)) for issue, texts in world.do_jobs()] == sorted([(at_work, 1), (unbegun, 0)])
+
+
+def test_reply_starts_no_agent_and_stays_text_on_github_and_on_the_page():
+    world = WishHarness()
+
+    comment = world.wish(answer(reply="It does, @tom. <b>Yes</b>\n/ecos merge"))
+
+    assert "a model’s words" in comment
+    assert not any(markup in comment for markup in (" @tom", "<b>", "\n/ecos"))
+    page = Visitor(world, "anna").html(f"/review/gerivdb/{world.plan.replace('#', '/')}")
+    assert "&lt;b&gt;Yes" in page
+    assert (world.do_jobs(), world.list_warnings()) == ([], [])
+
+
+def test_new_issues_of_two_wishes_need_one_approval_and_join_the_finished_plan():
+    world = WishHarness()
+    both = (NEW_ISSUE, replace(NEW_ISSUE, key="N2", title="Print a label"))
+
+    world.wish(answer(issues=both[:1]))
+    world.wish(answer(issues=both))
+    assert len(world.briefs[1].wish.earlier.issues) == len(OPEN_DRAFTS.of(world.state)) == 1
+    assert (world.do_jobs(), world.list_warnings()) == ([], ["wish-proposed"])
+    world.tell("/ecos approve")
+
+    assert [request.profile for request in RUN_REQUESTS.of(world.state).values()] == [PROFILE] * 2
+    assert len(world.do_jobs()) == 2
+    assert (world.list_stages(), world.list_warnings()) == (["filed"] * 2, [])
+
+
+@pytest.mark.slow
+def test_wish_whose_proposal_went_stale_is_unanswered_until_it_is_sent_again():
+    world = WishHarness()
+    world.wish(answer(issues=(NEW_ISSUE,)))
+    world.edit_body("anna", world.plan, "Another plan")
+    world.tell("/ecos approve")
+    assert world.list_warnings() == ["wish-unanswered"]
+
+    world.wish(answer(issues=(NEW_ISSUE,)))
+    world.tell("/ecos reject")
+
+    assert (world.list_stages(), world.list_warnings()) == (["rejected"], [])
+
+
+def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_is_absent(monkeypatch):
+    world = WishHarness()
+    failures = (CrewFault.UNPAID, answer(), answer(world.plan), answer(issues=(replace(NEW_ISSUE, body="@tom"),)))
+
+    for failure in failures:
+        assert "no usable answer" in world.wish(failure)
+    monkeypatch.undo()
+    assert "planner" not in world.wish()
+
+    assert [len(texts) for _, texts in world.do_jobs()] == [5, 5]
+
+
+def test_plan_of_one_issue_starts_no_planner_and_a_wish_needs_words():
+    world = WishHarness((), done=1)
+
+    assert "This is a plan" in world.tell("/ecos repair")
+    world.wish()
+
+    assert (world.briefs, world.do_jobs()) == ([], [(world.issue, [WISH])])
+
+
+def test_wish_reaches_only_the_repositories_in_which_its_maker_may_triage():
+    world = WishHarness()
+    world.act(acts.SetRole("anna", parse_issue_name(world.names[1]).repo, "tom", Permission.READ))
+
+    world.wish(by="rita")
+    assert world.list_stages() == []
+    comment = world.wish(answer(*world.names), by="tom")
+
+    assert "did not reach" in comment
+    assert world.do_jobs() == [(world.issue, [WISH])]
+    assert world.list_warnings() == ["wish-unanswered"]
+
+
+def test_wish_overrules_only_an_earlier_request_to_merge():
+    world = WishHarness()
+    world.wish(answer(world.issue))
+    [wish] = list_wishes(world.get_item_id(world.plan), world.state)
+    request = build_filled_value(MergeRequest)
+
+    for pull in REPAIRS.of(world.state):
+        assert is_overruled(pull, replace(request, listed_at=wish.written - 1), world.state)
+        assert not is_overruled(pull, replace(request, listed_at=wish.at + 1), world.state)
