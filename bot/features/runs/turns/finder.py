@@ -20,6 +20,7 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
+from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
 from bot.vocabulary import Duration, IssueId
 from bot.work.endings import is_done
 from bot.work.joint import can_begin_in_joint_run
@@ -73,7 +74,7 @@ class TurnFinder:
     def growing_plans(self) -> set[IssueId]:
         """The plans whose joint run will get another commit by itself, or after an answer."""
         members = JOINT_RUN_MEMBERS.of(self._state)
-        plans = set()
+        plans = {plan for plan in WISHES.of(self._state) if may_grow_by_wish(plan, self._state)}
         for issue in self.asked_work:
             plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)
             if plan and plan not in plans and self._will_add_commit(issue):
@@ -131,6 +132,9 @@ class TurnFinder:
             return Turn(item, TurnCause.CYCLE)
         if item in self.items_being_filed:
             return Turn(item, TurnCause.CATCHING_UP)
+        if may_grow_by_wish(item, self._state):
+            is_with_planner = any(wish.is_with_planner for wish in list_wishes(item, self._state))
+            return Turn(item, TurnCause.WISH) if is_with_planner else self._find_split_turn(item)
         if ReasonKind.UNRESOLVED in kinds or not self.work.list_awaited_items(item):
             return Turn(item, TurnCause.HELD)
         if kinds.issubset(_WAITING_REASONS) and (turn := self._starts.find_later_obstacle(item)):
