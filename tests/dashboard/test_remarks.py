@@ -402,3 +402,17 @@ def test_cache_of_comments_is_limited_by_their_size(night, monkeypatch):
     night.settle()
     remarking = Visitor(night, "anna").json(night.path)["remarking"]
     assert len(remarking["rows"]) == len(remarking["unread_pulls"]) == 1
+
+
+def test_reply_to_a_remark_on_a_line_stands_at_that_line():
+    night = play_night(WORKS[:1])
+    tab = Tab(night)
+    tab.remark_on_line(0, "1 + grams = 1", "Why grams?")
+    tab.press(SEND)
+    night.settle()
+    night.end(night.job(), AgentAttemptEnding.REPLIED, reply="The scale (#2) gives them.\n\n- Always.")
+    night.settle()
+
+    (row,) = tab.visitor.json(night.path)["remarking"]["rows"]
+    assert row["remark"]["text"] == "The scale (#2) gives them.\n\n- Always."
+    assert (row["path"], row["may_pass_on"]) == ("a.py", False)

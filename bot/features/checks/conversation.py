@@ -79,7 +79,7 @@ def _describe_reply(
         for trigger in reply.attempt.triggers
         if trigger.reason in REMARK_REASONS
     ]
-    remarks += (comment.text for comment in comments if comment.first_read_by == reply.attempt.token)
+    remarks += (comment.text for comment in comments if reply.attempt.token in comment.first_read_by)
     visible = (strip_hidden_text(remark).strip() for remark in remarks)
     return UnchangedAnswer(
         item=name_item(reply.issue, audience),

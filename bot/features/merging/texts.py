@@ -310,7 +310,7 @@ def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: La
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:
     """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
     if cited := caveat.comment:
-        targets = () if in_review else filter(audience.can_see_item, cited.send_to[:MAX_SENDING_COMMANDS])
+        targets = filter(audience.can_see_item, cited.send_to[:MAX_SENDING_COMMANDS])
         commands = [format_sending_command(target, audience) for target in targets]
         return str(TEXTS[language].unanswered(login=cited.login, commands=commands))
     if caveat.why is CaveatKind.ANSWERED_UNCHANGED:

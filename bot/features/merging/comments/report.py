@@ -37,8 +37,8 @@ class JudgedComment:
     """Whether an agent works on it, or a repair that will get it is due."""
     send_to: tuple[IssueId, ...]
     """The items whose agents lack it. Sending it to one of them is enough."""
-    first_read_by: Index | None
-    """The token of the first attempt that had it."""
+    first_read_by: tuple[Index, ...]
+    """The token of the first attempt that had it. For a comment on a plan, each issue has its own."""
     images: tuple[str, ...]
 
 
@@ -93,7 +93,7 @@ def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: St
         if _is_pull_without_runner(thread):
             is_sent = any(request.flaw in REMARK_REASONS for request in list_open_repair_requests(thread.item, state))
         version = comment.version
-        tokens = (attempt.token for delivered in deliveries for attempt in delivered.get(version, ()))
+        tokens = sorted(delivered[version][0].token for delivered in deliveries if version in delivered)
         text = strip_hidden_text(comment.body).strip()
         yield JudgedComment(
             thread=thread.item,
@@ -103,6 +103,6 @@ def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: St
             is_unanswered=bool(missed) or _is_pull_without_runner(thread),
             is_sent=is_sent,
             send_to=send_to,
-            first_read_by=min(tokens, default=None),
+            first_read_by=tuple(tokens if thread.kind is ThreadKind.PLAN else tokens[:1]),
             images=tuple(list_image_addresses(comment.body)) if thread.recipients else (),
         )
