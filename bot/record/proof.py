@@ -151,6 +151,38 @@ class ModelReview:
     """Whether the author was given its round to mend or to object."""
 
 
+class UnpublishedReason(StrEnum):
+    """Why a change of an agent is not on GitHub."""
+
+    STASHED = "stashed"
+    OTHER_BRANCH = "other-branch"
+    IGNORED = "ignored"
+    LIKE_PACKAGES = "like-packages"
+    """It is test data in a folder with the name of a cache or of installed packages."""
+    HIDDEN = "hidden"
+    """It has git's flag ``skip-worktree`` or ``assume-unchanged``."""
+    AGENT_SETTINGS = "agent-settings"
+    LINE_ENDS = "line-ends"
+    OTHER_REPOSITORY = "other-repository"
+    """It is in a sibling or a submodule."""
+    MEND_TAKEN_BACK = "mend-taken-back"
+    BY_PRODUCT = "by-product"
+    """It looks written by a tool. This is the only reason that leaves a verdict as it is."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnpublishedChange:
+    """A file that an agent has changed, and whose change is not published."""
+
+    path: str
+    """A sibling's file is ``../NAME/PATH``. ``FOLDER/*`` stands for more files than a proof can name."""
+    reason: UnpublishedReason
+
+    @property
+    def may_be_work(self) -> bool:
+        return self.reason is not UnpublishedReason.BY_PRODUCT
+
+
 @dataclass(frozen=True, slots=True)
 class CommitProof:
     """All that a runner found out about one commit."""
@@ -169,6 +201,8 @@ class CommitProof:
     """``None`` if all commands passed at the first try, and no failure of the base is known."""
     uncovered_folders: tuple[str, ...] = ()
     """The folders of the projects that the commit changes, and that no test command covers. The root's is ``.``."""
+    unpublished: tuple[UnpublishedChange, ...] | None = None
+    """What the issue's work lacks at this commit, also of earlier pushes. ``None`` if an older runner pushed it."""
 
     @property
     def ignores_failures(self) -> bool:

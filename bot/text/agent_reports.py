@@ -10,6 +10,8 @@ NO_CHANGE_PREFIX = "Already done:"
 DECISION_PREFIX = "DECISION:"
 OBJECTION_PREFIX = "OBJECTION:"
 CHANGED_TESTS_PREFIX = "CHANGED TESTS:"
+SUBJECT_PREFIX = "COMMIT SUBJECT:"
+TITLE_PREFIX = "PULL REQUEST TITLE:"
 
 _NO_CHANGE_MARK = re.compile(r"[#*_`\s]*(?:already done|d[ée]j[àa] fait)[*_`\s]*:[\W_]*[^\W_]", re.IGNORECASE)
 _DECISION_LINE = re.compile(
@@ -23,6 +25,48 @@ _OBJECTION_PARAGRAPH = re.compile(
 _CHANGED_TESTS_MARK = re.compile(
     r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)", re.IGNORECASE
 )
+_NAME_LINE = re.compile(
+    r"[-+#*_` \t]*(?:(?P<subject>SUBJECT|(?i:commit subject|sujet du commit))"
+    r"|TITLE|(?i:(?:pull request|PR) title|titre de la (?:pull request|PR)))"
+    r"[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)(?P<words>.*)"
+)
+
+
+class NamedSummary(NamedTuple):
+    """An agent's summary, split into the names that it proposes and the rest."""
+
+    subject: str
+    title: str
+    text: str
+
+
+def split_off_names(summary: str) -> NamedSummary:
+    """Take the marked lines with the commit's subject and the pull request's title out of ``summary``."""
+    names: dict[str, str] = {}
+    other_lines = []
+    is_in_code = False
+    lines = iter(summary.splitlines())
+    for line in lines:
+        is_in_code ^= line.lstrip().startswith(("```", "~~~"))
+        match = _NAME_LINE.match(line)
+        if match is None or (is_in_code and not line.startswith((SUBJECT_PREFIX, TITLE_PREFIX))):
+            other_lines.append(line)
+            continue
+        words = match["words"].strip()
+        if not words and line.startswith("#"):
+            words = next(filter(None, map(str.strip, lines)), "")
+        names["subject" if match["subject"] else "title"] = _remove_decoration(words)
+    text = "\n".join(other_lines).strip() if names else summary
+    return NamedSummary(names.get("subject", ""), names.get("title", ""), text)
+
+
+def _remove_decoration(words: str) -> str:
+    """Remove the quotes or the emphasis around ``words``, which may have begun before their mark."""
+    for sign in ("**", "`", '"'):
+        inner = words.removeprefix(sign).removesuffix(sign)
+        if words.endswith(sign) and sign not in inner:
+            words = inner
+    return words
 
 
 class AgentReport(NamedTuple):

@@ -47,4 +47,4 @@ def list_attempt_endings(runner: Runner, item: str) -> list[str]:
 
 def find_workspace_files(lab: Lab, name: str) -> list[Path]:
     """Return the files called ``name`` in all workspaces of the runner."""
-    return [*lab.folder.glob(f"runner/work/*/*/ecos-work/{name}")]
+    return [file for git in lab.folder.glob("runner/work/*/w*/*/.git") for file in git.parent.glob(name)]

@@ -7,7 +7,13 @@ from pathlib import Path
 from bot.config.plain_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
-from bot.text.agent_reports import AgentReport, find_reason_for_changed_tests, read_agent_report
+from bot.text.agent_reports import (
+    AgentReport,
+    NamedSummary,
+    find_reason_for_changed_tests,
+    read_agent_report,
+    split_off_names,
+)
 
 _MAX_SUMMARY_BYTES = 200_000
 
@@ -51,9 +57,15 @@ class SummaryStore:
 
     def read_text(self, turn: int) -> str:
         """Return the summary of ``turn``. It is empty for a turn in which no agent had to run."""
+        return self.read_with_names(turn).text
+
+    def read_with_names(self, turn: int) -> NamedSummary:
+        """Return the summary of ``turn``, and apart from it the subject and the title that it proposes."""
         if _read_file(self._turn_file) != str(turn):
-            return ""
-        return _read_file(self.file) or _read_file(self._message_file)
+            return NamedSummary("", "", "")
+        written = split_off_names(_read_file(self.file))
+        said = split_off_names(_read_file(self._message_file))
+        return NamedSummary(written.subject or said.subject, written.title or said.title, written.text or said.text)
 
     def read_report(self, turn: int) -> AgentReport:
         """Return the summary of ``turn`` with the decisions of all agents that did its work."""

@@ -56,6 +56,11 @@ class PublishRules:
     """Patterns of the paths that are published as they are, unless they hold a secret whose value is known."""
     siblings: Sequence[Path] = ()
     """The folders beside the working tree, to which no manifest may get a path."""
+    named_files: Sequence[str] = ()
+    """The files that would be litter if the task or the summary did not name them. They are checked as usual."""
+
+    def may_be_litter(self, path: str) -> bool:
+        return not (path in self.named_files or self.is_allowed(path))
 
     def is_allowed(self, path: str) -> bool:
         """Return whether ``path`` matches one of the ``allowed`` patterns, or lies in an allowed folder."""

@@ -10,7 +10,7 @@ from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone
 from bot.runner.git.program import Git
 from bot.runner.git.tree import WorkingTree
-from bot.runner.git.work_folder import Copy, WorkFolder
+from bot.runner.git.work_folder import Copy, WorkFolder, name_working_tree
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.remote import RemoteRepository
 from bot.toolchains.encoding import encode_manifest
@@ -103,7 +103,8 @@ async def check_out_fresh(
     clone = workspaces.get_clone(base.remote)
     url = base.remote.clone_url
     async with workspaces.git.hold_lock(clone.folder / f"{target.name}.lock") as git:
-        folder = await asyncio.to_thread(_find_empty_folder, clone, target.name)
+        tree_name = name_working_tree(base.repository.rpartition("/")[2], (copy.name for copy in copies))
+        folder = await asyncio.to_thread(_find_empty_folder, clone, target.name, tree_name)
         try:
             await folder.sync_copies(git, copies)
             author = UserCommitMaker(workspaces.git, clone.path, url)
@@ -121,14 +122,14 @@ async def check_out_fresh(
                 await asyncio.to_thread(folder.remove)
 
 
-def _find_empty_folder(clone: BareClone, name: str) -> WorkFolder:
+def _find_empty_folder(clone: BareClone, name: str, tree_name: str) -> WorkFolder:
     """Return a folder in which nothing is left of an earlier checkout.
 
     It is the same each time if that is possible, since the caches of compilers depend on the path. A virus
     scanner or a container that ran as root may have left files that cannot be removed.
     """
     for number in range(_MAX_UNREMOVABLE_FOLDERS):
-        folder = WorkFolder(clone, f"{name}{number or ''}")
+        folder = WorkFolder(clone, f"{name}{number or ''}", tree_name)
         with suppress(OSError):
             folder.remove()
             return folder

@@ -2,11 +2,8 @@
 that coding agents write for themselves.
 """
 
-import os
 import re
-from collections.abc import Iterable, Iterator
-from itertools import islice
-from pathlib import Path
+from collections.abc import Iterable
 
 from bot.toolchains.table import TOOLCHAINS
 
@@ -21,25 +18,32 @@ _GENERATED_PATH_PATTERN = re.compile(
     )""",
     re.VERBOSE,
 )
-_AGENT_FILE_PATTERN = re.compile(
-    r"""\.aider\.\w+\.history(?:\.md)? | [^/]*\.traj\.json | \.claude/settings\.local\.json | opencode\.jsonc?
-      | \.(?:kilo|kilocode|opencode)/(?:[^/]+\.jsonc? | bun\.lock | \.gitignore)""",
+_AGENT_STATE_PATTERN = re.compile(
+    r"""\.aider\.\w+\.history(?:\.md)? | [^/]*\.traj\.json
+      | \.(?:kilo|kilocode|opencode)/(?:package(?:-lock)?\.json | bun\.lock | \.gitignore)""",
     re.VERBOSE,
 )
+AGENT_SETTINGS_PATTERN = re.compile(
+    r"\.claude/settings\.local\.json|opencode\.jsonc?|\.(?:kilo|kilocode|opencode)/[\w.-]+\.jsonc?"
+)
+"""Matches the settings that a coding agent may write for itself, and that may as well be the task."""
+_SCHEMA_OR_LAYOUT_PATTERN = re.compile(rb'"\$schema"\s*:\s*"[^"]*"|("(?:\\.|[^"\\])*")|[\s,]')
 _LITTER_FOLDER_MARKERS = ("pyvenv.cfg", "CACHEDIR.TAG")
 """The names of the files that mark their folder as a Python environment or as a cache."""
-_SOURCE_FILE_PATTERN = re.compile(
-    r"\.(?:py|[cm]?[jt]sx?|vue|svelte|go|rs|java|kt|swift|cs|c|cc|cpp|h|hpp|rb|php"
-    r"|sh|psm?1|sql|html|s?css|md|ya?ml|json|toml)$"
-)
-_BUILD_FOLDER_PATTERN = re.compile(r"(?:^|/)(?:dist|target|obj|coverage)/")
-MAX_FILES_PER_IGNORED_FOLDER = 2_000
-"""The largest number of files that are inspected in one folder that git ignores."""
 
 
 def is_agent_state_file(path: str) -> bool:
     """Return whether a coding agent writes or rewrites the file ``path`` for itself, whatever its task is."""
-    return bool(_AGENT_FILE_PATTERN.fullmatch(path))
+    return bool(_AGENT_STATE_PATTERN.fullmatch(path))
+
+
+def is_agent_settings_file(path: str) -> bool:
+    return bool(AGENT_SETTINGS_PATTERN.fullmatch(path)) and not is_agent_state_file(path)
+
+
+def has_same_settings(old: bytes, new: bytes) -> bool:
+    """Return whether two files of settings differ only in layout and ``$schema``, which agents change at each start."""
+    return _SCHEMA_OR_LAYOUT_PATTERN.sub(rb"\1", old) == _SCHEMA_OR_LAYOUT_PATTERN.sub(rb"\1", new)
 
 
 def find_litter(new_files: Iterable[str]) -> dict[str, str]:
@@ -56,26 +60,6 @@ def find_litter(new_files: Iterable[str]) -> dict[str, str]:
             litter[path] = folder
         elif match := _GENERATED_PATH_PATTERN.search(path):
             litter[path] = path[: match.end()]
-        elif is_agent_state_file(path):
+        elif is_agent_state_file(path) or is_agent_settings_file(path):
             litter[path] = path
     return litter
-
-
-def find_source_files(root: Path, ignored: Iterable[str]) -> tuple[str, ...]:
-    """Find the files that look written by hand among the ``ignored`` files and folders."""
-    paths = [
-        path for entry in ignored for path in islice(_list_candidate_files(root, entry), MAX_FILES_PER_IGNORED_FOLDER)
-    ]
-    litter = find_litter(paths)
-    return tuple(sorted({path for path in paths if _SOURCE_FILE_PATTERN.search(path) and path not in litter}))
-
-
-def _list_candidate_files(root: Path, entry: str) -> Iterator[str]:
-    """Yield ``entry`` and, if it is a folder, the files in it. Yield nothing if it is generated or build output."""
-    if _GENERATED_PATH_PATTERN.search(entry) or _BUILD_FOLDER_PATTERN.search(entry):
-        return
-    yield entry
-    if not entry.endswith("/"):
-        return
-    for folder, _, names in os.walk(root / entry):
-        yield from (Path(folder, name).relative_to(root).as_posix() for name in names)

@@ -6,6 +6,9 @@ from pathlib import Path
 
 import msgspec
 
+from bot.record.proof import UnpublishedReason
+from bot.runner.git.intent import WorkIntent
+from bot.runner.git.unpublished.ledger import UnpublishedLedger
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import replace_file
 from bot.vocabulary import IssueRef
@@ -67,7 +70,9 @@ class WorkspaceRecord:
     stand_ins: tuple[str, ...] = ()
     """Those of ``siblings`` that stand in for pinned packages."""
     undone_edits: tuple[str, ...] = ()
-    """The files of siblings that agents changed since the last push, each as ``../NAME/PATH``."""
+    """Where earlier versions kept the edited files of siblings. Reading moves them into ``unpublished``."""
+    unpublished: UnpublishedLedger = field(default_factory=UnpublishedLedger)
+    intent: WorkIntent = field(default_factory=WorkIntent)
     submodule_heads: dict[str, str] | None = None
     """The commit that each submodule had checked out when the runner last looked. Earlier versions lack it."""
     reverted_issue: int | None = None
@@ -89,7 +94,10 @@ def read_record(path: Path) -> WorkspaceRecord | None:
     A power loss may damage the file. The work is then found in the clone.
     """
     with suppress(FileNotFoundError, msgspec.DecodeError):
-        return msgspec.json.decode(path.read_bytes(), type=WorkspaceRecord)
+        record = msgspec.json.decode(path.read_bytes(), type=WorkspaceRecord)
+        record.unpublished.undone |= dict.fromkeys(record.undone_edits, UnpublishedReason.OTHER_REPOSITORY)
+        record.undone_edits = ()
+        return record
     return None
 
 

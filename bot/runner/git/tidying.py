@@ -2,23 +2,26 @@
 
 from collections.abc import Mapping, Sequence
 
+from bot.record.proof import UnpublishedReason
 from bot.runner.git.check import PathProblem
 from bot.runner.git.diff import SUBMODULE_MODE, FileChange, read_blob_contents, read_diff
-from bot.runner.git.litter import find_litter, is_agent_state_file
+from bot.runner.git.litter import find_litter, has_same_settings, is_agent_settings_file, is_agent_state_file
 from bot.runner.git.program import split_nul_separated
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.tree import WorkingTree
+
+_LINE_END_SETTINGS = (".gitattributes", ".editorconfig")
 
 
 async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -> str:
     """Return a commit like ``commit``, but without the changes that are not part of the work.
 
-    Those are litter, nested repositories, submodules at a stand-in's commit, the agent's own settings, and
-    edits that change only line ends.
+    Those are litter, nested repositories, submodules at a stand-in's commit, what the agent has rewritten for
+    itself, and changes of only the line ends that nobody has spoken of. ``record`` learns what was undone.
     """
     start = record.start
     diff = await read_diff(tree.git, start, commit)
-    changes = [change for path, change in diff.items() if not tree.rules.is_allowed(path)]
+    changes = [change for path, change in diff.items() if tree.rules.may_be_litter(path)]
     litter = find_litter(change.path for change in changes if change.is_new)
     nested = await _find_nested_repositories(tree, diff)
     linked = [
@@ -26,7 +29,12 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
     ]
     ignored = await _find_newly_ignored(tree, diff, record.commit, commit)
     edited = [change for change in changes if change.has_content and change.old_mode == change.new_mode]
-    pointless_edits = await _find_pointless_edits(tree, edited, start, commit)
+    keeps_line_ends = record.intent.changes_line_ends or any(path.endswith(_LINE_END_SETTINGS) for path in diff)
+    line_end_edits = [] if keeps_line_ends else await _find_line_end_edits(tree, edited, start, commit)
+    state_edits = [change.path for change in edited if is_agent_state_file(change.path)]
+    pointless_edits = [*line_end_edits, *state_edits, *await _find_rewritten_settings(tree, edited)]
+    record.unpublished.note_undone(line_end_edits, UnpublishedReason.LINE_ENDS)
+    record.unpublished.note_undone(state_edits, UnpublishedReason.BY_PRODUCT)
     # Git converts line ends only if the index has none with CR, which the agent's own git may have put there.
     handled_paths = {*litter, *ignored, *pointless_edits, *tree.uncommittable_paths}
     paths_to_restage: list[str] = []
@@ -73,8 +81,16 @@ async def _find_newly_ignored(
     return [path for path in ignored if path in added and path not in added_since]
 
 
-async def _find_pointless_edits(tree: WorkingTree, edited: Sequence[FileChange], start: str, commit: str) -> list[str]:
-    """Find the ``edited`` files that an agent keeps for itself, or in which only the line ends changed."""
+async def _find_rewritten_settings(tree: WorkingTree, edited: Sequence[FileChange]) -> list[str]:
+    """Find the ``edited`` settings of coding agents that still say the same."""
+    changes = [change for change in edited if is_agent_settings_file(change.path)]
+    ids = {object_id for change in changes for object_id in (change.old_id, change.new_id)}
+    contents = await read_blob_contents(tree.git, ids) if ids else {}
+    return [change.path for change in changes if has_same_settings(contents[change.old_id], contents[change.new_id])]
+
+
+async def _find_line_end_edits(tree: WorkingTree, edited: Sequence[FileChange], start: str, commit: str) -> list[str]:
+    """Find the ``edited`` files in which only the line ends changed."""
     if not edited:
         return []
     options = ("-r", "-z", "--numstat", "--no-renames", "--diff-filter=M", "--ignore-cr-at-eol")
@@ -84,9 +100,8 @@ async def _find_pointless_edits(tree: WorkingTree, edited: Sequence[FileChange],
     same_text_changes = [change for change in edited if change.path not in differing]
     ids = {object_id for change in same_text_changes for object_id in (change.old_id, change.new_id)}
     contents = await read_blob_contents(tree.git, ids) if ids else {}
-    line_end_only_paths = [
+    return [
         change.path
         for change in same_text_changes
         if contents[change.old_id].endswith(b"\n") == contents[change.new_id].endswith(b"\n")
     ]
-    return [*line_end_only_paths, *(change.path for change in edited if is_agent_state_file(change.path))]

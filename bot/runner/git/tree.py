@@ -39,6 +39,12 @@ _TREE_SETTINGS = {
 _LITTER_HEADING = "# no work\n"
 """The comment in ``info/exclude`` that precedes each rule that the runner has added for litter."""
 _LITTER_RULE_PATTERN = re.compile(f"\n{_LITTER_HEADING}.*\n")
+_OWN_COMMIT_PATTERN = re.compile(
+    r"^\w+ (\w+) [^\t\n]*\tcommit(?: \((?:amend|initial)\))?: (?!(?i:(?:wip|te?mp|checkpoint|fixup)\b|[a-z]+$))(.+)",
+    re.MULTILINE,
+)
+"""Matches the reflog's line for a ``git commit``, which the runner never uses, with a subject that says something."""
+_DETACHED_COMMIT_PATTERN = re.compile(r"\tcommit.*\n([0-9a-f]+) .*\tcheckout: moving from \1 to ")
 UNFINISHED_OPERATION_FILES = (
     "MERGE_HEAD",
     "MERGE_MSG",
@@ -210,13 +216,23 @@ class WorkingTree:
             commit = await self._merge_back(commit, start)
         return commit
 
+    def read_reflog(self) -> str:
+        """Read git's log of the moves of HEAD."""
+        reflog = self._git_folder / "logs/HEAD"
+        return reflog.read_text("utf-8", "replace") if reflog.is_file() else ""
+
+    async def find_own_subject(self, last_known_commit: str, commit: str) -> str:
+        """Return the subject of the first commit that the agent has made between these two, and that says something."""
+        subjects = dict(_OWN_COMMIT_PATTERN.findall(self.read_reflog()))
+        commits = (await self.git("rev-list", "--reverse", commit, f"^{last_known_commit}", "--")).split()
+        return next(filter(None, map(subjects.get, commits)), "")
+
     def _was_amended(self, last_known_commit: str) -> bool:
         """Return whether only ``git commit`` has moved HEAD away from ``last_known_commit``, according to the reflog.
 
         Unlike a reset, a commit does not revert any file.
         """
-        reflog = self._git_folder / "logs/HEAD"
-        lines = reflog.read_text("utf-8", "replace").split("\n") if reflog.is_file() else []
+        lines = self.read_reflog().split("\n")
         for line in reversed([*filter(None, lines)]):
             old, new, *_ = line.split(" ")
             if old != new and "\tcommit" not in line:
@@ -239,12 +255,12 @@ class WorkingTree:
 
     async def _list_changed_files(self) -> list[str]:
         """List the files to commit, and record in ``uncommittable_paths`` those that cannot be committed."""
-        if self.rules.allowed:  # The profile may now allow what was litter before.
+        if self.rules.allowed or self.rules.named_files:  # What was litter before may be wanted now.
             self._write_git_file("info/exclude", _LITTER_RULE_PATTERN.sub("", self._read_excludes()))
         output = await self.git("ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard")
         # Tracked names first: a file may have become a folder.
         is_new = {line[2:]: line[0] == "?" for line in reversed(split_nul_separated(output))}
-        litter = find_litter(path for path in is_new if is_new[path] and not self.rules.is_allowed(path))
+        litter = find_litter(path for path in is_new if is_new[path] and self.rules.may_be_litter(path))
         self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
@@ -300,8 +316,14 @@ class WorkingTree:
             return (self._git_folder / self._branch_ref).read_bytes() == f"{commit}\n".encode()
         return False
 
+    def list_detached_commits(self) -> list[str]:
+        """List the commits that the agent made on no branch, and then left."""
+        return _DETACHED_COMMIT_PATTERN.findall(self.read_reflog())
+
     def has_other_work(self) -> bool:
-        """Return whether the repository may have a stash, or a branch besides the issue's."""
+        """Return whether the repository may have a stash, or commits beside the issue's branch."""
+        if self.list_detached_commits():
+            return True
         packed_refs = self._git_folder / "packed-refs"
         branch_file = self._git_folder / self._branch_ref
         try:

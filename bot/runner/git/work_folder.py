@@ -18,11 +18,10 @@ from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
 
-WORKING_TREE_NAME = "ecos-work"
-"""The name of the working tree's folder.
-
-The repository's name is not used, since it may be long, may change, or may be that of a sibling.
-"""
+SPARE_TREE_NAME = "ecos-work"
+"""The name of a working tree's folder if it cannot have its repository's. Earlier versions always used it."""
+MAX_WINDOWS_TREE_NAME_LENGTH = 40
+"""A repository's name may have 100 characters, and many programs on Windows fail at a path of 260."""
 _WINDOWS_RESERVED_NAME_PATTERN = re.compile(r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?|.*\.", re.IGNORECASE)
 
 FileStamps = dict[str, str]
@@ -43,8 +42,15 @@ def is_valid_copy_name(name: str) -> bool:
     """Return whether the folder of a sibling copy can be called ``name``."""
     if sys.platform == "win32" and _WINDOWS_RESERVED_NAME_PATTERN.fullmatch(name):
         return False
-    is_taken = name.casefold() in (WORKING_TREE_NAME, ".git", ".", "..")
+    is_taken = name.casefold() in (SPARE_TREE_NAME, ".git", ".", "..")
     return not is_taken and re.fullmatch(r"[\w.-]+", name) is not None
+
+
+def name_working_tree(repository_name: str, copy_names: Iterable[str] = ()) -> str:
+    """Return the name for a working tree's folder. Tools such as ``uv init`` name a project after it."""
+    name = repository_name[:MAX_WINDOWS_TREE_NAME_LENGTH] if sys.platform == "win32" else repository_name
+    is_free = name.casefold() not in map(str.casefold, copy_names)
+    return name if is_free and is_valid_copy_name(name) else SPARE_TREE_NAME
 
 
 def name_test_checkout(number: int) -> str:
@@ -81,23 +87,46 @@ class WorkFolder:
     Its methods raise Outage and OSError.
     """
 
-    def __init__(self, clone: BareClone, key: int | str) -> None:
+    def __init__(self, clone: BareClone, key: int | str, repository_name: str = SPARE_TREE_NAME) -> None:
         self.path = clone.folder / f"w{key}"
-        self.tree = self.path / WORKING_TREE_NAME
+        self._repository_name = repository_name
+        self._name_file = self.path.with_suffix(".name")
         self._indexes_folder = self.path.with_suffix(".indexes")
         self._synced_copies: Sequence[Copy] = ()
+
+    @property
+    def tree(self) -> Path:
+        """The folder of the working tree. It keeps its name if the repository is renamed: packages may name it."""
+        name = self._read_tree_name()
+        spare_tree = self.path / SPARE_TREE_NAME
+        if spare_tree.exists() and not (name and (self.path / name).exists()):
+            return spare_tree
+        return self.path / (name or name_working_tree(self._repository_name, (row.name for row in self.list_copies())))
+
+    def _read_tree_name(self) -> str:
+        with suppress(OSError, ValueError):
+            name = self._name_file.read_text("utf-8")
+            return name if is_valid_copy_name(name) or name == SPARE_TREE_NAME else ""
+        return ""
+
+    def create(self) -> None:
+        """Make the folder, and store the name of its working tree."""
+        self.path.mkdir(exist_ok=True)
+        name = self.tree.name
+        if name != self._read_tree_name():
+            self._name_file.write_text(name, "utf-8")
 
     def list_copies(self) -> tuple[Path, ...]:
         """List the folders of the sibling copies that the runner has put here."""
         return tuple(self.path / index.name for index in sorted(self._indexes_folder.glob("*")))
 
-    async def find_edits(self, git: Git, copies: Sequence[Copy]) -> list[str]:
+    async def find_edits(self, git: Git, copies: Sequence[Copy] = ()) -> list[str]:
         """Find the files of ``copies`` that were changed, deleted or added since the set-up.
 
-        Each is written as ``../NAME/PATH``.
+        Each is written as ``../NAME/PATH``. The copies of the last :meth:`sync_copies` are the default.
         """
         edits = []
-        for copy in copies:
+        for copy in copies or self._synced_copies:
             index = self._get_index_path(copy)
             if not (_is_real_folder(self.path / copy.name) and index.exists()):
                 continue
@@ -116,7 +145,7 @@ class WorkFolder:
 
         Return whether the files that the set-up has built in the copies are still there.
         """
-        self.path.mkdir(exist_ok=True)
+        self.create()
         wanted_names = {copy.name for copy in copies}
         for entry in (*self._indexes_folder.glob("*"), *self.path.iterdir()):
             if entry != self.tree and entry.name not in wanted_names:
@@ -191,3 +220,4 @@ class WorkFolder:
     def remove(self) -> None:
         remove_tree(self._indexes_folder)
         remove_tree(self.path)
+        remove_file(self._name_file)

@@ -14,6 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.errors import Outage
+from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import check_not_rejected, choose_branch, find_base_branch, list_earlier_branches
@@ -21,8 +22,9 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
+from bot.runner.git.intent import WorkIntent
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
-from bot.runner.git.litter import find_litter, find_source_files
+from bot.runner.git.litter import find_litter
 from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.push_errors import (
     ContentRefused,
@@ -35,15 +37,16 @@ from bot.runner.git.record import WorkspaceRecord, read_record, write_record
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
-from bot.runner.git.work_folder import Copy, WorkFolder, name_test_checkout
+from bot.runner.git.unpublished.ignored import judge_ignored_files
+from bot.runner.git.unpublished.ledger import make_printable
+from bot.runner.git.unpublished.shelved import find_shelved_work
+from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
+from bot.runner.git.work_folder import SPARE_TREE_NAME, Copy, WorkFolder, name_test_checkout
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
 from bot.toolchains.toolchain import LINKS_FOLDER
-
-MAX_UNDONE_EDITS = 20
-"""The number of edited files of siblings that are named to the agent and in the pull request."""
 
 Refs = Mapping[str, str]
 """The commit id of each git ref."""
@@ -76,7 +79,7 @@ class Workspace:
         self._untracked_before_set_up = set[str]()
         self.ref = record.ref
         self.base = record.remote.default_branch
-        self._work_folder = WorkFolder(self._clone, self.ref.number)
+        self._work_folder = WorkFolder(self._clone, self.ref.number, self.ref.repo.name)
         self._path_stem = self._clone.folder / str(self.ref.number)
         """The path that, with different suffixes, names the files about the workspace.
 
@@ -214,8 +217,10 @@ class Workspace:
 
     async def _open_tree(self, git: Git) -> WorkingTree:
         """Return the working tree, after making its ``.git`` safe for the runner's git."""
-        self.path.parent.mkdir(exist_ok=True)
-        tree = WorkingTree(self.path, self._record.branch, git, self._rules)
+        if self.path != self._path_stem:
+            self._work_folder.create()
+        rules = replace(self._rules, named_files=self._record.intent.named_files)
+        tree = WorkingTree(self.path, self._record.branch, git, rules)
         settings = await self._author.read_workspace_settings()
         tree.sanitize_git_folder(self._clone.path, self._record.remote.clone_url, settings)
         return tree
@@ -245,8 +250,13 @@ class Workspace:
         if record.submodule_heads is not None:
             tree.moved_submodules = {path for path, _ in heads.items() - record.submodule_heads.items()}
         commit = await tree.commit_files(record.commit, record.start)
+        if tree.has_agent_committed and not record.intent.subject:
+            record.intent = replace(record.intent, subject=await tree.find_own_subject(record.commit, commit))
+        if record.unpublished.undone:
+            record.unpublished.forget_undone(await read_diff(tree.git, record.commit, commit))
         if record.start:
             commit = await tidy_commit(tree, record, commit)
+        record.unpublished.shelved = await find_shelved_work(tree, replace(record, commit=commit))
         await rebasing.drop_edited_conflicts(tree, record)
         await self._store_commit_and_record(git, replace(record, commit=commit, submodule_heads=heads))
         return tree
@@ -340,6 +350,7 @@ class Workspace:
                 record.start = await rebasing.recover_start_commit(tree, record, default_tip)
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
+                record.intent = replace(record.intent, restarts_checks=False)
             record.sent = ""
             await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
         tree.write_remote_refs(refs, self.base, self.branch)
@@ -352,8 +363,8 @@ class Workspace:
         """
         async with self._run_locked_step("place the siblings of") as git:
             record = self._record
-            edits = (*record.undone_edits, *await self._work_folder.find_edits(git, copies))
-            record.undone_edits = tuple(dict.fromkeys(edits))[:MAX_UNDONE_EDITS]
+            edits = await self._work_folder.find_edits(git, copies)
+            record.unpublished.note_undone(edits, UnpublishedReason.OTHER_REPOSITORY)
             commits = tuple(copy.commit for copy in copies)
             linked_commits = tuple(copy.commit for copy in stand_ins)
             has_changed = (commits, linked_commits) != (record.siblings, record.stand_ins)
@@ -363,12 +374,11 @@ class Workspace:
                 # A package manager would keep what it has built from the earlier files.
                 await self._remove_installed_files(git)
                 await asyncio.to_thread(self._work_folder.remove_copies)
+            await self._make_room_for(git, copies)
             record.set_up &= await self._work_folder.sync_copies(git, copies)
             record.siblings = commits
             record.stand_ins = linked_commits
             self._save_record(busy=record.busy)
-            if copies and self.path != self._work_folder.tree:
-                await self._migrate_old_workspace(git)
 
     async def write_dependency_files(self, served: Sequence[ServedCopy], link_files: Mapping[str, str]) -> None:
         """Write the copies of private dependencies and the files of a link, after :meth:`place_siblings`."""
@@ -386,14 +396,18 @@ class Workspace:
         for path in self._record.installed:
             await tree.git("--literal-pathspecs", "clean", "-fdqX", "--", path)
 
-    async def _migrate_old_workspace(self, git: Git) -> None:
-        """Move a workspace that an earlier version of ecos made into its work folder.
+    async def _make_room_for(self, git: Git, copies: Sequence[Copy]) -> None:
+        """Move the working tree if it has the name of a copy, or if an earlier version made it outside its folder.
 
         The files that its set-up installed are removed, since they may name the old path.
         """
-        await self._remove_installed_files(git)
-        await asyncio.to_thread(remove_tree, self._work_folder.tree)
-        replace_file(self.path, self._work_folder.tree)
+        is_name_taken = self.path.name.casefold() in (copy.name.casefold() for copy in copies)
+        if is_name_taken or (copies and self.path == self._path_stem):
+            await self._remove_installed_files(git)
+            target = self._work_folder.path / SPARE_TREE_NAME
+            target.parent.mkdir(exist_ok=True)
+            await asyncio.to_thread(remove_tree, target)
+            replace_file(self.path, target)
 
     @asynccontextmanager
     async def lock_plan_branch(self, first_name: str) -> AsyncIterator[None]:
@@ -437,6 +451,7 @@ class Workspace:
             installed = {*await tree.list_untracked("--ignored")} - self._untracked_before_set_up
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
             await self._work_folder.record_built_files(git)
+            self._record.unpublished.of_set_up = {*await find_unseen_changes(tree, self.path)}
             self._record.submodule_heads = await tree.read_submodule_heads()
             self._record.set_up = True
             await rebasing.mark_conflicts_in_index(tree, self._record)
@@ -453,6 +468,11 @@ class Workspace:
         async with self._run_locked_step("collect the work on") as git:
             tree = await self._sync_tree_and_record(git)
             record = self._record
+            unseen = await find_unseen_changes(tree, self.path)
+            if record.intent.changes_line_ends:
+                unseen |= await find_converted_line_ends(tree)
+            for path in unseen.keys() - record.unpublished.of_set_up:
+                record.unpublished.note_undone([path], unseen[path])
             old_commits = {record.start, record.base, *record.parents}
             diffs = {old: await read_diff(self._clone.git, old, record.commit) for old in old_commits}
             workspace_findings = tree.uncommittable_paths | {
@@ -468,7 +488,7 @@ class Workspace:
                 commit=record.commit,
                 files=tuple(diffs[record.base]),
                 unpublished=tuple(diffs[record.start]),
-                edited=bool(diffs[record.start]) or record.had_conflicts,
+                edited=bool(diffs[record.start]) or record.had_conflicts or record.intent.restarts_checks,
                 findings=findings,
             )
 
@@ -493,14 +513,51 @@ class Workspace:
             # The second -f removes nested repositories.
             await tree.git("clean", "-ffdq", "--exclude=[Nn][Uu][Ll]")
             restored = replace(earlier, set_up=False, installed=self._record.installed)
+            restored.unpublished = self._record.unpublished
+            restored.unpublished.note_undone(await self._list_edits_since(earlier), UnpublishedReason.MEND_TAKEN_BACK)
             await self._store_commit_and_record(git, restored)
 
+    async def _list_edits_since(self, earlier: WorkspaceRecord) -> set[str]:
+        """List the files that the work has changed since ``earlier``, without those that a rebase has brought."""
+        git = self._clone.git
+        own_paths = {path for row in (earlier, self._record) for path in await read_diff(git, row.start, row.commit)}
+        return own_paths.intersection(await read_diff(git, earlier.commit, self.commit))
+
     async def find_ignored_sources(self) -> tuple[str, ...]:
-        """Find the source files that an agent wrote and that git ignores. GitHub will not get them."""
+        return ()
+
+    def get_intent(self, turn: int) -> WorkIntent:
+        return self._record.intent if self._record.intent.turn == turn else WorkIntent(turn)
+
+    async def save_intent(self, intent: WorkIntent) -> None:
+        """Store what was said about the work. It decides what :meth:`collect_changes` takes for work."""
+        async with self._run_locked_step("record the task of"):
+            self._record.intent = intent
+            self._save_record(busy=self._record.busy)
+
+    async def take_return_of_shelved_work(self, turn: int) -> bool:
+        """Return whether the agent must get back what it has left in a stash or on another branch."""
+        async with self._run_locked_step("look at the work on") as git:
+            if (await self._open_tree(git)).has_other_work():
+                await self._sync_tree_and_record(git)
+                is_due = self._record.unpublished.take_return(turn)
+                self._save_record(busy=False)
+                return is_due
+            return False
+
+    async def list_unpublished(self, earlier: Sequence[UnpublishedChange] = ()) -> tuple[UnpublishedChange, ...]:
+        """List all that agents have changed, and that the collected work lacks. ``earlier`` is the last push's list."""
         async with self._run_locked_step("look at the work on") as git:
             tree = await self._open_tree(git)
-            ignored = await tree.list_untracked("--ignored")
-            return find_source_files(self.path, {*ignored}.difference(self._record.installed))
+            record = self._record
+            ledger = record.unpublished
+            ledger.note_undone(await self._work_folder.find_edits(git), UnpublishedReason.OTHER_REPOSITORY)
+            ignored = {*await tree.list_untracked("--ignored")}.difference(record.installed)
+            on_disk = make_printable(await asyncio.to_thread(judge_ignored_files, self.path, ignored))
+            ledger.seen_on_disk.update(on_disk)
+            self._save_record(busy=record.busy)
+            changed = await read_diff(self._clone.git, record.start, record.commit) if earlier else {}
+            return ledger.list_changes(on_disk, earlier, changed)
 
     async def read_pull_template(self) -> str:
         """Read the repository's template for pull requests; empty if it has none."""
@@ -604,9 +661,10 @@ class Workspace:
             start=commit,
             sent="",
             had_conflicts=False,
-            undone_edits=(),
+            intent=replace(record.intent, restarts_checks=False),
             reverted_issue=None,
         )
+        self._record.unpublished.note_push()
         self._save_record(busy=True)
         (await self._open_tree(git)).move_branch_to(commit)
         self._save_record(busy=record.busy)
@@ -673,10 +731,12 @@ class Workspace:
         start = record.start or record.pushed
         if not record.pushed or record.sent or record.conflicts or record.had_conflicts:
             return True
-        # The runner never looks into a submodule, so it cannot tell whether one was edited.
+        # The runner does not see the commits and stashes of a submodule.
         if tree.uncommittable_paths or tree.has_other_work() or record.submodule_heads:
             return True
-        if find_source_files(self.path, {*ignored}.difference(record.installed)):
+        reasons = judge_ignored_files(self.path, {*ignored}.difference(record.installed))
+        unseen = {*await find_unseen_changes(tree, self.path)} - record.unpublished.of_set_up
+        if unseen or {*reasons.values()} - {UnpublishedReason.BY_PRODUCT}:
             return True
         return start != record.commit and bool(await read_diff(self._clone.git, start, record.commit))
 

@@ -34,7 +34,10 @@ class _IssueResponse(GitHubShape):
     number: int
 
 
-class _DescriptionResponse(GitHubShape):
+class PullTexts(GitHubShape):
+    """The title and the description of a pull request."""
+
+    title: str = ""
     body: str | None = None
 
 
@@ -202,19 +205,23 @@ class PullRequestClient:
         is_own = shown.head.repo is not None and shown.head.repo.id == remote.id
         return PullBranches(shown.head.ref, shown.base.ref) if is_own else None
 
-    async def read_description(self, pull: IssueRef) -> str:
+    async def read_texts(self, pull: IssueRef) -> PullTexts:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
-        return parse_answer(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
+        return parse_answer(await self.github.send(call), PullTexts, str(pull))
 
-    async def write_description(self, pull: IssueRef, body: str, old_body: str) -> None:
-        """Replace the description ``old_body``. Read it again afterwards, since another edit may have won."""
+    async def read_description(self, pull: IssueRef) -> str:
+        return (await self.read_texts(pull)).body or ""
+
+    async def write_description(self, pull: IssueRef, body: str, old_body: str, *, title: str = "") -> None:
+        """Replace the description ``old_body``, and set ``title`` if it is given. Another edit may win."""
 
         async def has_changed() -> bool:
             return await self.read_description(pull) != old_body
 
         path = f"{build_repository_path(pull.repo)}/issues/{pull.number}"
         subject = f"the description of {pull}"
-        outcome = await send_write(self.github, Call(None, "PATCH", path, body={"body": body}), has_changed)
+        fields = {"body": body, "title": title} if title else {"body": body}
+        outcome = await send_write(self.github, Call(None, "PATCH", path, body=fields), has_changed)
         if outcome is None:
             return
         answer = require_answer(outcome, subject)

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
 from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
-from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview, clean_proof
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview, UnpublishedChange, clean_proof
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.git.workspace import Workspace
@@ -19,14 +19,12 @@ from bot.runner.parts import RunnerParts
 from bot.runner.publishing.description import (
     Report,
     has_news,
-    render_commit_subject,
-    render_joint_pull_opening,
-    render_joint_pull_title,
+    render_joint_pull_footer,
     render_pull_description,
-    render_pull_title,
     restore_closing_line,
 )
 from bot.runner.publishing.joint_description import read_joined_issues
+from bot.runner.publishing.names import mark_own_title, render_commit_subject, render_pull_title
 from bot.runner.publishing.saved_reports import SavedReport, post_report, save_report
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
@@ -42,6 +40,7 @@ class WorkEvidence:
     """Whether the last agent that changed anything did not finish."""
     ignored: tuple[str, ...] = ()
     """New source files that git ignores."""
+    unpublished: tuple[UnpublishedChange, ...] = ()
     template: str = ""
     """The repository's template for pull requests."""
     stand_ins: tuple[str, ...] = ()
@@ -59,8 +58,15 @@ class WorkEvidence:
     """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
 
 
-def build_commit_message(parts: RunnerParts, job: RunnerJob) -> str:
-    return render_commit_subject(_mask_title(parts, job))
+def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace = None) -> str:
+    title, subject = _read_title_and_subject(parts, job, workspace) if workspace else ("", "")
+    return render_commit_subject(_mask_title(parts, job), subject or title)
+
+
+def _read_title_and_subject(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> tuple[str, str]:
+    intent = workspace.get_intent(job.turn)
+    clean = partial(sanitize_text, parts, job, workspace)
+    return clean(intent.title), clean(intent.subject)
 
 
 async def open_or_update_pull(
@@ -75,14 +81,13 @@ async def open_or_update_pull(
     report = _build_report(parts, job, workspace, evidence, workspace.published_commit)
     issue = _mask_text(secrets, context.get("text") or "")
     template = _mask_text(secrets, evidence.template)
+    title = render_pull_title(_mask_title(parts, job), *_read_title_and_subject(parts, job, workspace))
     if job.joint and not job.turn:
-        joint = replace(job.joint, title=_mask_text(secrets, job.joint.title))
-        opening = render_joint_pull_opening(job, joint, template)
-        title = render_joint_pull_title(job, joint)
+        frame = mark_own_title(render_joint_pull_footer(job, template), title)
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
-            workspace.ref, workspace.branch, title, joined.add_missing_sections(opening)
+            workspace.ref, workspace.branch, title, joined.add_missing_sections(frame)
         )
         if not pull.created:
             ref = IssueRef(workspace.ref.repo, pull.number)
@@ -91,8 +96,7 @@ async def open_or_update_pull(
                 await _describe_redone_work(parts, job, report, ref)
         return pull
     body = render_pull_description(_mask_title(parts, job), report, issue, template)
-    title = render_pull_title(_mask_title(parts, job))
-    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, body)
+    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, mark_own_title(body, title))
     ref = IssueRef(workspace.ref.repo, pull.number)
     if job.is_redone and not pull.created:
         await _describe_redone_work(parts, job, report, ref)
@@ -167,11 +171,9 @@ def _build_report(
         profile=parts.profile.name,
         summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
         tests=[*map(format_command, commands)],
-        ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,
         stand_ins=evidence.stand_ins,
         only_in_workspace=evidence.only_in_workspace,
-        undone_edits=[*map(clean, evidence.undone_edits)],
         commit=commit,
         proof=clean_proof(_build_proof(job, evidence, commit), clean),
     )
@@ -191,6 +193,7 @@ def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitP
         broke_off=evidence.broke_off,
         comparison=evidence.comparison,
         uncovered_folders=evidence.uncovered_folders if evidence.earlier_tests else known.uncovered_folders,
+        unpublished=known.unpublished or evidence.unpublished,
     )
 
 
@@ -203,7 +206,9 @@ def _shorten_paths(text: str, folder: Path, replacement: str) -> str:
 
 
 def _mask_title(parts: RunnerParts, job: RunnerJob) -> RunnerJob:
-    return replace(job, title=_mask_text(parts.gather_secrets(job), job.title))
+    secrets = parts.gather_secrets(job)
+    joint = job.joint and replace(job.joint, title=_mask_text(secrets, job.joint.title))
+    return replace(job, title=_mask_text(secrets, job.title), joint=joint)
 
 
 def _mask_text(secrets: SecretScanner, text: str) -> str:

@@ -1,4 +1,4 @@
-"""Renders what the runner posts in the user's name: titles, commit subjects, descriptions and reports of repairs.
+"""Renders what the runner posts in the user's name: descriptions and reports of repairs.
 
 Only the last lines of a description state links. Text that an agent, the issue or the repository supplies is
 disarmed, so that it triggers nothing on GitHub.
@@ -6,12 +6,19 @@ disarmed, so that it triggers nothing on GitHub.
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import astuple, dataclass
+from dataclasses import dataclass
 
 from bot.errors import Outage
-from bot.features.runs.arguments import JointBranchTarget, RunnerJob
+from bot.features.runs.arguments import RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
-from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, add_commit, judge_issue, split_checking_commands
+from bot.features.runs.verdicts.rule import (
+    JudgedCommit,
+    Verdict,
+    add_commit,
+    get_unpublished_changes,
+    judge_issue,
+    split_checking_commands,
+)
 from bot.features.runs.verdicts.wording import (
     WordedVerdict,
     word_review,
@@ -21,13 +28,14 @@ from bot.features.runs.verdicts.wording import (
 )
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
-from bot.record.proof import CommitProof
+from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner.publishing.disarm import disarm_text, disarm_words, quote_disarmed
+from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
 from bot.runner.publishing.verdict_block import render_remarks, render_verdict_block, replace_verdict_block
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.text.escape import quote_as_code
-from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.links import read_links
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.plain import truncate_line
@@ -35,7 +43,6 @@ from bot.text.relations import build_grammar_settings
 from bot.text.templates import MessageTemplates, TemplateMacros
 from bot.vocabulary import Language
 
-MAX_TITLE_LENGTH = 256
 MAX_PART_LENGTH = 8_000
 """The maximum number of characters in each part of a description.
 
@@ -45,8 +52,7 @@ _MAX_LIST_ENTRY_LENGTH = 500
 _SECTION_ROOM_DIVISOR = 20
 """A section may take at most the description's remaining room divided by this, so that later issues fit too."""
 _TEXTS = MessageTemplates(__file__)
-_MARKED_FIELDS = 8
-"""The number of fields of a report that make its marker, as in earlier releases."""
+_FOOTER_MARK = render_agent_mark(hash_text("footer"))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -57,14 +63,10 @@ class Report:
     summary: str = ""
     tests: Sequence[str] = ()
     """The test commands that ran without a new failure."""
-    ignored: Sequence[str] = ()
-    """New source files that git ignores."""
     broke_off: bool = False
     stand_ins: Sequence[str] = ()
     """The siblings that stood in for pinned packages, each with its commit."""
     only_in_workspace: bool = False
-    undone_edits: Sequence[str] = ()
-    """The files of siblings that the agent changed."""
     commit: str = ""
     proof: CommitProof | None = None
 
@@ -79,8 +81,13 @@ def is_worth_comment(job: RunnerJob, report: Report) -> bool:
     # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
     has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(job, job.judged_commits)
     has_caveat = report.broke_off or report.only_in_workspace
-    has_words = report.summary or report.ignored or report.undone_edits
-    return bool(has_words or has_caveat or has_new_doubt)
+    unpublished = {*get_unpublished_changes(_list_commits(job, report)[-1:])} - {*get_earlier_unpublished(job)}
+    return bool(report.summary or unpublished or has_caveat or has_new_doubt)
+
+
+def get_earlier_unpublished(job: RunnerJob) -> tuple[UnpublishedChange, ...]:
+    """Return the changes that the issue's work lacked at its last push."""
+    return get_unpublished_changes([row for row in job.judged_commits if row.issue == job.number])
 
 
 def _list_doubts(job: RunnerJob, commits: Sequence[JudgedCommit]) -> set[str]:
@@ -137,21 +144,6 @@ def _judge_commits(job: RunnerJob, issue: int, commits: Sequence[JudgedCommit]) 
     return word_verdict(verdict, Language(job.language))
 
 
-def render_pull_title(job: RunnerJob) -> str:
-    """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
-    line = " ".join(strip_invisible_characters(job.title).split()) or f"Issue {job.number}"
-    return disarm_words(line)[:MAX_TITLE_LENGTH]
-
-
-def render_commit_subject(job: RunnerJob) -> str:
-    """Return the subject of a commit. It contains no words of the agent, since they could not be marked as
-    such there.
-    """
-    if not job.turn:
-        return render_pull_title(job)
-    return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {render_pull_title(job)}"
-
-
 def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
     """Return the subject of a commit that moves pins."""
     pins = ", ".join(f"{moved.package} {moved.target}" for moved in targets)
@@ -161,7 +153,10 @@ def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
 def render_report_marker(job: RunnerJob, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
     # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
-    return render_agent_mark(hash_text(json.dumps([job.turn, *astuple(report)[:_MARKED_FIELDS]])))
+    # The empty lists keep the markers of earlier releases, which had two more fields.
+    caveats = (report.broke_off, report.stand_ins, report.only_in_workspace)
+    fields = (job.turn, report.profile, report.summary, report.tests, (), *caveats, ())
+    return render_agent_mark(hash_text(json.dumps(fields)))
 
 
 def render_update_comment(job: RunnerJob, report: Report) -> str:
@@ -169,8 +164,7 @@ def render_update_comment(job: RunnerJob, report: Report) -> str:
     texts = _get_texts(job)
     return _join_blocks(
         texts.repair_broke_off() if report.broke_off else "",
-        texts.updated_by(profile=report.profile),
-        _render_report(job, report),
+        _render_report(job, report, texts.updated_by(profile=report.profile)),
     )
 
 
@@ -184,8 +178,7 @@ def render_pull_description(job: RunnerJob, report: Report, issue: str = "", tem
     while True:
         description = _join_blocks(
             texts.broke_off() if report.broke_off else "",
-            texts.written_by(profile=report.profile),
-            _render_report(job, report, length),
+            _render_report(job, report, texts.written_by(profile=report.profile), length),
             _render_criteria(job, issue, length),
             _render_pull_template(template, ending, length),
             ending,
@@ -196,19 +189,19 @@ def render_pull_description(job: RunnerJob, report: Report, issue: str = "", tem
         length //= 2
 
 
-def render_joint_pull_title(job: RunnerJob, joint: JointBranchTarget) -> str:
-    """Return the title of the joint pull request that collects the work on a plan's issues."""
-    line = " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
-    return disarm_words(line)[:MAX_TITLE_LENGTH]
-
-
-def render_joint_pull_opening(job: RunnerJob, joint: JointBranchTarget, template: str) -> str:
-    """Return the text with which a plan's joint pull request begins, before the sections of its issues."""
+def render_joint_pull_footer(job: RunnerJob, template: str) -> str:
+    """Return the text with which a plan's joint pull request ends, after the sections of its issues."""
     return _join_blocks(
-        render_agent_mark(hash_text(joint.branch)),
-        _get_texts(job).joint_opening(),
+        _FOOTER_MARK,
+        _get_texts(job).joint_footer(),
         _render_pull_template(template, f"Closes #{job.number}", MAX_PART_LENGTH),
     )
+
+
+def _insert_above_footer(description: str, *blocks: str) -> str:
+    """Return ``description`` with ``blocks`` after its last section. That of an earlier release has no footer."""
+    sections, mark, footer = description.partition(_FOOTER_MARK)
+    return _join_blocks(sections.removesuffix("\n\n"), *blocks, mark + footer)
 
 
 def render_section_marker(issue: int) -> str:
@@ -228,8 +221,8 @@ def add_issue_section(description: str, job: RunnerJob, report: Report, issue: s
     trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies)))
     ending = _join_blocks(mark, trailers)
     for section in _list_ever_shorter_sections(job, report, issue):
-        if _is_ending_readable(ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)):
-            return _join_blocks(description, section, ending)
+        if _is_ending_readable(ending, _insert_above_footer(description, *[section] * _SECTION_ROOM_DIVISOR, ending)):
+            return _insert_above_footer(description, section, ending)
     return _add_ending(description, ending, job.item)
 
 
@@ -254,7 +247,7 @@ def restore_closing_line(description: str, issue: int) -> str:
 def _add_ending(description: str, ending: str, item: str) -> str:
     """Return ``description`` with ``ending`` at a place where its links are read. Raises Outage if there is none."""
     # What people wrote may hide all that follows it, as an open code block does.
-    for shortest in (_join_blocks(description, ending), _join_blocks(ending, description)):
+    for shortest in (_insert_above_footer(description, ending), _join_blocks(ending, description)):
         if _is_ending_readable(ending, shortest):
             return shortest
     raise Outage(f"the description of the pull request has no room for {item}: shorten it")
@@ -270,7 +263,7 @@ def _list_ever_shorter_sections(job: RunnerJob, report: Report, issue: str) -> I
 
 
 def _render_section_heading(job: RunnerJob) -> str:
-    return f"# {quote_as_code(render_pull_title(job), MAX_TITLE_LENGTH)}"
+    return f"# {quote_as_code(render_issue_title(job), MAX_TITLE_LENGTH)}"
 
 
 def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:
@@ -278,8 +271,7 @@ def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: in
     return _join_blocks(
         _render_section_heading(job),
         texts.broke_off() if report.broke_off else "",
-        texts.section_by(profile=report.profile),
-        _render_report(job, report, length),
+        _render_report(job, report, texts.section_by(profile=report.profile), length),
         _render_criteria(job, issue, length),
         texts.issue_heading(),
     )
@@ -293,7 +285,7 @@ def _is_ending_readable(ending: str, description: str) -> bool:
     return all(link in statements for link in _parse_link_statements(ending)[:-1])
 
 
-def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH) -> str:
+def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MAX_PART_LENGTH) -> str:
     texts = _get_texts(job)
     agent_report = read_agent_report(report.summary)
     decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
@@ -305,10 +297,11 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
     excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
     return _join_blocks(
+        _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
+        byline,
         render_report_marker(job, report),
         render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
         _render_quote(texts.decisions(), decisions, length),
-        _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
         _render_code_list(passed, passing, length),
         _render_code_list(excused, with_old_failures, length // 2),
@@ -317,8 +310,6 @@ def _render_report(job: RunnerJob, report: Report, length: int = MAX_PART_LENGTH
         render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
         texts.only_in_workspace() if report.only_in_workspace else "",
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
-        _render_code_list(texts.undone_edits(), report.undone_edits, length // 4),
-        _render_code_list(texts.ignored(), report.ignored, length // 2),
         review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
     )
 

@@ -8,9 +8,11 @@ from pathlib import Path
 
 import msgspec
 
+from bot import frozen
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
 from bot.features.runs.verdicts.rule import Verdict
+from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once
 from bot.runner.github.description_edits import edit_description
@@ -28,6 +30,7 @@ from bot.vocabulary import IssueRef, RepoName
 
 MAX_PUSH_SECONDS = 600
 """A commit that GitHub still lacks this long after its report was saved will not arrive."""
+_EARLIER_LISTS = {"ignored": UnpublishedReason.IGNORED, "undone_edits": UnpublishedReason.OTHER_REPOSITORY}
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,9 +54,17 @@ def save_report(folder: Folder, saved: SavedReport) -> None:
 def read_report(path: Path) -> SavedReport | None:
     """Return the report at ``path``, or ``None`` if the file is missing or damaged."""
     with suppress(OSError, msgspec.DecodeError):
-        saved = msgspec.json.decode(path.read_bytes(), type=SavedReport)
-        # The report of an earlier release does not name its commit itself.
-        return replace(saved, report=replace(saved.report, commit=saved.commit))
+        content = path.read_bytes()
+        saved = msgspec.json.decode(content, type=SavedReport)
+        # The report of an earlier release does not name its commit itself, and has lists beside its proof.
+        fields = msgspec.json.decode(content)["report"]
+        changes = tuple(
+            UnpublishedChange(name, reason) for key, reason in _EARLIER_LISTS.items() for name in fields.get(key, ())
+        )
+        proof = saved.report.proof
+        if changes:
+            proof = frozen.replace(proof or CommitProof(), unpublished=changes)
+        return replace(saved, report=replace(saved.report, commit=saved.commit, proof=proof))
     return None
 
 

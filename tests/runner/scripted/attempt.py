@@ -53,6 +53,7 @@ class ScriptedWorkspace(Workspace):
     begin_set_up = finish_set_up = undo_set_up = returning(None)
     rebase_onto_newest_tip = returning(value=False)
     find_ignored_sources = returning(())
+    take_return_of_shelved_work = returning(value=False)
     read_pull_template = returning("")
 
     def __init__(self, clone):
@@ -78,6 +79,12 @@ class ScriptedWorkspace(Workspace):
             edited=self.has_unpublished_commit,
             findings={path: PathProblem.SECRET} if self.commit == "secret" else {},
         )
+
+    async def save_intent(self, intent):
+        self.record.intent = intent
+
+    async def list_unpublished(self, earlier=()):
+        return self.record.unpublished.list_changes({}, earlier, ())
 
     async def has_changed_since(self, commit):
         return commit != self.commit

@@ -14,6 +14,7 @@ from bot.record.proof import (
     EarlierTestsOutcome,
     ModelReview,
     SuiteCounts,
+    UnpublishedChange,
 )
 from bot.text.criteria import is_shared_criterion
 
@@ -38,6 +39,7 @@ class VerdictCause(StrEnum):
     FEWER_TESTS = "fewer-tests"
     REVIEWER_OBJECTS = "reviewer-objects"
     BROKE_OFF = "broke-off"
+    UNPUBLISHED_WORK = "unpublished-work"
 
     NO_RECORD = "no-record"
     UNTESTED_COMMITS = "untested-commits"
@@ -58,6 +60,7 @@ class VerdictCause(StrEnum):
     ADDS_NO_TEST = "adds-no-test"
     REVIEWER_AGREES = "reviewer-agrees"
     NO_REVIEWER = "no-reviewer"
+    UNPUBLISHED_BY_PRODUCTS = "unpublished-by-products"
 
     @property
     def verdict(self) -> Verdict:
@@ -73,6 +76,7 @@ _DOUBTS = (
     VerdictCause.FEWER_TESTS,
     VerdictCause.REVIEWER_OBJECTS,
     VerdictCause.BROKE_OFF,
+    VerdictCause.UNPUBLISHED_WORK,
 )
 _REMARKS = (
     VerdictCause.TESTS_HOLD,
@@ -82,6 +86,7 @@ _REMARKS = (
     VerdictCause.ADDS_NO_TEST,
     VerdictCause.REVIEWER_AGREES,
     VerdictCause.NO_REVIEWER,
+    VerdictCause.UNPUBLISHED_BY_PRODUCTS,
 )
 _KNOWN_OUTCOMES = (EarlierTestsOutcome.NOT_NEEDED, EarlierTestsOutcome.PASS, EarlierTestsOutcome.FAIL)
 
@@ -125,6 +130,7 @@ class VerdictReason:
     """The tests, commands or folders that it is about."""
     name_count: int = 0
     """How many there are, if a proof may keep only some of them."""
+    unpublished: tuple[UnpublishedChange, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,8 +152,18 @@ def judge_issue(commits: Sequence[JudgedCommit], *, has_untested_commits: bool =
     reasons += _list_comparison_reasons(commits)
     reasons += _list_commit_reasons(commits)
     reasons += _list_review_reasons(commits)
+    if unpublished := get_unpublished_changes(commits):
+        lacks_work = any(change.may_be_work for change in unpublished)
+        cause = VerdictCause.UNPUBLISHED_WORK if lacks_work else VerdictCause.UNPUBLISHED_BY_PRODUCTS
+        reasons.append(VerdictReason(cause, unpublished=unpublished))
     reasons.sort(key=lambda reason: reason.cause.verdict.rank)
     return IssueVerdict(reasons[0].cause.verdict, tuple(reasons))
+
+
+def get_unpublished_changes(commits: Sequence[JudgedCommit]) -> tuple[UnpublishedChange, ...]:
+    """Return what agents have changed for an issue, and what its ``commits`` lack."""
+    lists = (row.proof.unpublished for row in reversed(commits) if row.proof)
+    return next((changes for changes in lists if changes is not None), ())
 
 
 def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[JudgedCommit]:

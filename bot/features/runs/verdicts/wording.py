@@ -22,6 +22,8 @@ from bot.record.proof import (
     ModelReview,
     ReviewFinding,
     SuiteCounts,
+    UnpublishedChange,
+    UnpublishedReason,
 )
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
@@ -114,6 +116,13 @@ def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iter
         yield Remark(str(TEXTS[language].finding()), places, finding.text)
 
 
+def word_unpublished(changes: Sequence[UnpublishedChange], language: Language) -> Iterator[Remark]:
+    """Yield each reason why changes are not published, with its files."""
+    for reason in UnpublishedReason:
+        if paths := tuple(change.path for change in changes if change.reason is reason):
+            yield Remark(str(TEXTS[language].why_unpublished(why=reason.value)), paths, name_count=len(paths))
+
+
 def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     cause = reason.cause
     about = reason.about
@@ -123,6 +132,8 @@ def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     if reason.names:
         label = str(TEXTS[language].names_label(cause=cause.value))
         details = [Remark(label, reason.names, name_count=reason.name_count)]
+    elif reason.unpublished:
+        details = word_unpublished(reason.unpublished, language)
     elif check and cause in _CAUSES_WITH_FILES:
         details = _word_changed_tests(check, language)
     elif check and check.ignored_failures and cause is VerdictCause.FAILURES_IGNORED:

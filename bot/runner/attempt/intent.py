@@ -1,0 +1,40 @@
+"""Tells the workspace what the task and the agent's summary say about the work."""
+
+from dataclasses import replace
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.arguments import RunnerJob
+from bot.runner.git.intent import WorkIntent
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.prompts.task import render_vouched_context
+from bot.runner.publishing.renaming import find_new_title, rename_pull
+
+
+async def record_task(job: RunnerJob, workspace: Workspace, context: ContextReport) -> None:
+    """Record what people have asked for, before an agent starts. The names of work that it continues stay."""
+    intent = workspace.get_intent(job.turn) if workspace.has_unpublished_commit else WorkIntent(job.turn)
+    await workspace.save_intent(intent.add_words("\n".join(render_vouched_context(context))))
+
+
+async def record_summary(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> None:
+    """Record what the agent has said, before its changes are collected."""
+    summary = parts.get_agent_summary(job).read_with_names(job.turn)
+    intent = workspace.get_intent(job.turn).add_words("\n".join(summary))
+    subject = summary.subject or intent.subject
+    await workspace.save_intent(replace(intent, subject=subject, title=summary.title or intent.title))
+
+
+async def apply_lone_title(parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport) -> str:
+    """Handle a repair whose only change is the title, and return what to add to the agent's words.
+
+    After a failed check, the title is published with an empty commit, for which CI starts anew.
+    """
+    if (await workspace.collect_changes()).edited:
+        return ""
+    if "checks-failed" in job.needs_repair:
+        new = await find_new_title(parts, job, workspace, context)
+        if new and new.is_allowed:
+            await workspace.save_intent(replace(workspace.get_intent(job.turn), restarts_checks=True))
+            return ""
+    return await rename_pull(parts, job, workspace, context)

@@ -1,0 +1,36 @@
+"""Reads from the words of people and agents what is meant to be published, and under which names."""
+
+import re
+from dataclasses import dataclass, replace
+from typing import Self
+
+from bot.runner.git.litter import AGENT_SETTINGS_PATTERN
+
+_LINE_ENDS_PATTERN = re.compile(
+    r"\b(?:(?:cr)?lf|eol|dos2unix|unix2dos|line[ -]?(?:end(?:ing)?|break|terminator|separator)s?|end[ _-]of[ _-]lines?"
+    r"|(?:unix|windows|dos)[ -](?:newline|format|style|ending)s?|carriage returns?"
+    r"|(?:fin|saut)s? de lignes?|retours? (?:chariot|à la ligne))\b|\^M|\\r\b|\\r\\n",
+    re.IGNORECASE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class WorkIntent:
+    """What was said about the work of one turn. Its texts are as the agent wrote them."""
+
+    turn: int = 0
+    subject: str = ""
+    """The subject for the commit: from the agent's summary, or else from its first own commit."""
+    title: str = ""
+    """The title for the pull request."""
+    restarts_checks: bool = False
+    """Whether a commit is pushed even without a change. A check that is only run again would get the old title."""
+    changes_line_ends: bool = False
+    named_files: tuple[str, ...] = ()
+    """The files of coding agents that were named, and so are no litter."""
+
+    def add_words(self, words: str) -> Self:
+        """Return the intent after ``words``, which are of the task or of the agent's summary."""
+        named_files = {*self.named_files, *AGENT_SETTINGS_PATTERN.findall(words.replace("\\", "/"))}
+        changes_line_ends = self.changes_line_ends or bool(_LINE_ENDS_PATTERN.search(words))
+        return replace(self, changes_line_ends=changes_line_ends, named_files=tuple(sorted(named_files)))

@@ -1,0 +1,56 @@
+"""Gives a pull request the title that the agent of a repair proposes."""
+
+from dataclasses import dataclass
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs.arguments import RunnerJob
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import IssueRef, Language
+
+_TEXTS = MessageTemplates(__file__)
+
+
+@dataclass(frozen=True, slots=True)
+class NewTitle:
+    """A proposed title that ``pull`` does not have yet."""
+
+    pull: IssueRef
+    title: str
+    description: str
+    is_allowed: bool
+
+
+async def find_new_title(
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport
+) -> NewTitle | None:
+    """Return the title that this repair proposes, if it is new. Raises Outage."""
+    title = clean_name(sanitize_text(parts, job, workspace, workspace.get_intent(job.turn).title))
+    if not (title and job.turn and job.pull_request):
+        return None
+    pull = IssueRef(workspace.ref.repo, job.pull_request)
+    shown = await parts.pulls.read_texts(pull)
+    if shown.title == title:
+        return None
+    description = shown.body or ""
+    is_allowed = may_replace_title(job, context, title=shown.title, description=description, new_title=title)
+    return NewTitle(pull, title, description, is_allowed)
+
+
+async def rename_pull(parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport) -> str:
+    """Set the proposed title, if there is one and that is allowed, and say what happened. Raises Outage.
+
+    Call this before a push, whose checks may read the title.
+    """
+    new = await find_new_title(parts, job, workspace, context)
+    if new is None:
+        return ""
+    texts = _TEXTS[Language(job.language)]
+    if not new.is_allowed:
+        return str(texts.title_kept(title=new.title))
+    marked = mark_own_title(new.description, new.title)
+    await parts.pulls.write_description(new.pull, marked, new.description, title=new.title)
+    return str(texts.renamed(title=new.title))
