@@ -1,10 +1,12 @@
 """A profile names its fallback, which the same runner starts in the same workspace."""
 
 import json
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.errors import Misconfigured, UserMistake
+from bot.features.runs.arguments import Next
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
@@ -12,6 +14,8 @@ from bot.runner.agents.launch import list_secret_values
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.trial import TRIAL_FILE_NAME
 from bot.runner.folder import Folder
+from bot.runner.parts import RunnerParts
+from bot.runner.profiles.fallbacks import FallbackRequests
 from bot.runner.profiles.recorded import load_recorded_profile
 from bot.vocabulary import RepoName
 from tests.runner.machine import open_machine
@@ -87,6 +91,21 @@ def test_commands_without_a_runner_load_a_fallback_as_its_runner_had_it(tmp_path
     folder.record_profile_source("first", tmp_path / "profiles.yml", has_wrapper=True)
 
     assert (load_recorded_profile("second", folder, {}),) == first.fallback_profiles
+
+
+@pytest.mark.anyio
+async def test_runner_says_once_that_the_bot_refuses_its_fallback_and_goes_on_without_it(tmp_path):
+    bot = Mock(call=AsyncMock(side_effect=UserMistake("only the operator")), call_with_retry=AsyncMock())
+    unused = dict.fromkeys(("folder", "pulls", "workspaces", "environment", "report"))
+    parts = RunnerParts(profile=load_first(tmp_path), bot=bot, **unused)
+    notices = []
+    requests = FallbackRequests(notices.append)
+
+    for _ in range(2):
+        await requests.ask_for_work(parts, Next("first", "laptop"))
+
+    assert [call.args[1].fallbacks for call in bot.call_with_retry.call_args_list] == [(), ()]
+    assert [notice.startswith("The fallback second is not used") for notice in notices] == [True]
 
 
 QUOTA = "echo top > top.txt; echo 'Error: quota exceeded' >&2; exit 1"

@@ -38,6 +38,7 @@ from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
+from bot.runner.profiles.fallbacks import add_fallbacks
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
@@ -282,6 +283,8 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
         # The bot knows by the runner's name which repositories wait after a fault on this machine.
         name = parts.folder.read_runner_name(profile.name) or "dry-run"
         request = await _build_work_request(parts, options, name)
+        if not _has_agent_token(environment):
+            request = add_fallbacks(request, profile.fallback_profiles)
         preview = await parts.bot.call(PREVIEW, request)
         if not preview.jobs:  # A missing program is then the only cause to name.
             parts.check_programs()

@@ -6,6 +6,7 @@ Runners import this module, so it must not import the state.
 from typing import Annotated, Literal
 
 from msgspec import Meta, Struct
+from msgspec.structs import replace
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
 from bot.features.runs.pin_arguments import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
@@ -192,6 +193,10 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """
     fallbacks: Annotated[tuple[Fallback, ...], Meta(max_length=MAX_FALLBACKS)] = ()
     """The profile's fallback, that one's, and so on. Only the operator may name them. An older bot refuses them."""
+
+    def for_fallback(self, fallback: Fallback) -> "Next":
+        """Return this request as ``fallback`` would make it."""
+        return replace(self, profile=fallback.profile, limits=fallback.limits, skills=fallback.skills, fallbacks=())
 
 
 class JointBranchTarget(Struct, frozen=True, kw_only=True):

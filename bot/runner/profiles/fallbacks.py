@@ -1,7 +1,7 @@
 """Offers the fallbacks of a runner's profile to the bot, which says for each attempt which profile makes it."""
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 
@@ -15,6 +15,14 @@ from bot.runner.connection import MAX_BACKOFF_SECONDS
 from bot.runner.jobs.offers import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
+
+
+def add_fallbacks(request: runs.Next, profiles: Iterable[AgentLaunchProfile]) -> runs.Next:
+    fallbacks = tuple(
+        runs.Fallback(profile.name, read_limits(profile), tuple(skill for skill, _ in profile.skills))
+        for profile in profiles
+    )
+    return structs.replace(request, fallbacks=fallbacks)
 
 
 class FallbackRequests:
@@ -36,11 +44,7 @@ class FallbackRequests:
         return replace(parts, profile=profiles[name]) if name in profiles else parts
 
     def add_to_request(self, first: AgentLaunchProfile, request: runs.Next) -> runs.Next:
-        fallbacks = tuple(
-            runs.Fallback(profile.name, read_limits(profile), tuple(skill for skill, _ in profile.skills))
-            for profile in self.list_usable(first)
-        )
-        return structs.replace(request, fallbacks=fallbacks)
+        return add_fallbacks(request, self.list_usable(first))
 
     async def ask_for_work(self, parts: RunnerParts, request: runs.Next) -> runs.NextResult:
         """Send ``request`` until the bot answers. If it refuses the fallbacks, the runner goes on without them."""

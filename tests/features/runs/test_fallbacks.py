@@ -6,8 +6,10 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.features.runs import arguments as runs
+from bot.features.runs.operations import PREVIEW
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
@@ -43,6 +45,8 @@ def test_person_is_asked_only_once_the_fallback_has_used_up_its_own_limits():
     harness.ask(runs.Request(harness.issue, PROFILE))
     assert not harness.end(harness.job(), Ending.TESTS_FAILED, seconds=900, dollars=1).asked
     assert harness.find_turn() == (TurnCause.QUEUED, SECOND)
+    preview = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW))
+    assert "1 left to the fallback" in preview.message
 
     job = harness.job()
     assert (job.fallback, job.taken_over, job.has_fallback) == (SECOND, (PROFILE, "tests-failed"), False)

@@ -4,14 +4,12 @@ from contextlib import suppress
 from dataclasses import dataclass
 from dataclasses import replace as replace_fields
 
-from msgspec.structs import replace as replace_struct
-
 from bot.api.caller import Caller, build_caller
 from bot.errors import UserMistake
 from bot.features.runs import arguments as types
 from bot.features.runs.service.known_runners import describe_runner
 from bot.features.runs.turns.live_facts import Runner
-from bot.frozen import replace
+from bot.record.clients import ApiTokenGrant
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,11 +30,10 @@ async def build_fallback_slots(caller: Caller, request: types.Next) -> list[Fall
         raise UserMistake("name each profile once, as `profile` or in `fallbacks`")
     slots = []
     for fallback in request.fallbacks:
-        own_request = replace_struct(
-            request, profile=fallback.profile, limits=fallback.limits, skills=fallback.skills, fallbacks=()
-        )
+        own_request = request.for_fallback(fallback)
+        grant = ApiTokenGrant(fallback.profile, agent=True, instance=caller.holder.instance)
         with suppress(UserMistake):  # Its agent was removed, or may not see the plan.
-            agent = await build_caller(replace(caller.grant, name=fallback.profile), caller.access, caller.ports)
+            agent = await build_caller(grant, caller.access, caller.ports)
             agent = replace_fields(agent, for_terminal=True)
             slots.append(FallbackSlot(agent, own_request, describe_runner(agent, own_request)))
     return slots

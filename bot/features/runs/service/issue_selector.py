@@ -54,7 +54,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.ELSEWHERE: "with a pull request in another repository",
     TurnCause.MERGING: "with a pull request that waits to be merged",
     TurnCause.RUNNING: "still running",
-    TurnCause.RESERVED: "left to the fallback (`ecos run status` shows what that waits for)",
+    TurnCause.RESERVED: "left to the fallback (`ecos run status` shows its state)",
     TurnCause.OLD_RUNNER: "in a plan that runs together, which needs a newer runner",
     TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
     TurnCause.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "

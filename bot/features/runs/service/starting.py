@@ -409,16 +409,17 @@ class AttemptStarter:
         """
         if params.plan and params.together:
             validate_joint_run(caller, caller.resolve_item(params.plan))
+        chain = _list_chain(caller, params, await build_fallback_slots(caller, params))
         state = build_preview_state(caller, params)
         now = caller.ports.now()
         jobs = list[types.RunnerJob]()
         tried = self._postponements.list_postponed_issues(caller)
         while len(jobs) < self._count_allowed_slots(caller, params):
-            item = self._build_selector(caller, params, is_preview=True).find_best_issue(tried)
+            item = self._build_selector(caller, params, chain, is_preview=True).find_best_issue(tried)
             if item is None or is_standing_back(state):
                 if jobs:
                     break
-                reason, message = await self._explain_no_work(caller, params, is_preview=True)
+                reason, message = await self._explain_no_work(caller, params, chain, is_preview=True)
                 if self._is_looking_for_work(caller, params, reason):
                     message = self._postponements.explain_postponed_issues(caller, message)
                 return types.DryRunResult((), message)
@@ -429,7 +430,7 @@ class AttemptStarter:
             pull = find_repairable_pull(caller, item)
             if (prepared_job := await self._prepare_job(caller, item, pull)) is None:
                 continue
-            call, _ = self._build_start_call(slot, params, item, pull, is_preview=True)
+            call, _ = self._build_start_call(slot, params, item, pull, chain, is_preview=True)
             facts = _simulate_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
