@@ -60,6 +60,8 @@ class SavedAttempt:
     """Whether the published work has passed its tests only in the workspace, so that a later test needs that too."""
     reply: str = ""
     """What this attempt's agent answered to remarks, if it changed nothing for them."""
+    last_words: str = ""
+    """The last summary that no person has got, for the next prompt."""
     was_idle: bool = False
     """Whether the last agent finished without a change, although one was needed."""
     reviews: SavedReviews | None = None

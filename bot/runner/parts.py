@@ -133,6 +133,7 @@ class RunnerParts:
             old_failures=old_failures,
             conflicts=conflicts,
             earlier=saved.failure,
+            earlier_words=saved.last_words,
             output=saved.output,
             output_file=str(files.scratch / launch.AGENT_FILES_FOLDER / launch.FAILED_OUTPUT_NAME)
             if has_output_file

@@ -22,7 +22,7 @@ class AttemptResult(NamedTuple):
     ending: AgentAttemptEnding
     detail: str
     output: str = ""
-    """Text for the next prompt: the output of the set-up or test command, or why the agent changed nothing."""
+    """Text for the next prompt: the output of the set-up or test command."""
     pull_request: int | None = None
     broke_off: bool = False
     """Whether what was pushed must not count as the answer to a request for changes."""

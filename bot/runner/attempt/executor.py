@@ -1,12 +1,12 @@
 """Runs one attempt from its claim to its pull request: it prepares, runs the agent, judges the work and pushes.
 
-``judge.py`` tests, reviews and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it
-begins, so that a runner that was killed resumes from there.
+``agent_stage.py`` runs the agent, ``judge.py`` tests, reviews and pushes, and ``claim.py`` renews the claim meanwhile.
+Each stage is saved when it begins, so that a runner that was killed resumes from there.
 """
 
 import asyncio
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
 from typing import Any
@@ -18,14 +18,11 @@ from bot.features.runs import arguments as runs
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.agents.output import SUMMARY_END_MARKER
+from bot.runner.attempt.agent_stage import AgentStage
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
-from bot.runner.attempt.intent import apply_lone_title, record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
-from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.agent_errors import may_be_outage
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.folder import SavedAttempt, Stage
@@ -33,14 +30,8 @@ from bot.runner.git.author import SigningFailed
 from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson, PlanBranchConflict, PullClosed
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
-from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.prompts.task import QUESTION_PREFIX
-from bot.runner.publishing.delivery import sanitize_text
-from bot.runner.publishing.description import get_earlier_unpublished
-from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
-from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import IssueRef
 
@@ -49,14 +40,6 @@ COST_REPORT_GRACE_SECONDS = 20
 
 An agent that does not report it is charged all that it was allowed to spend.
 """
-_INTERRUPTED_MESSAGE = "the agent was interrupted"
-_ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
-_ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
-_ENDINGS_BY_INTERRUPTION = {
-    "limit": AgentAttemptEnding.LIMIT,
-    "sign-in": AgentAttemptEnding.SIGN_IN,
-    "quota": AgentAttemptEnding.QUOTA,
-}
 _WORDS_BY_REPAIR = {
     "checks-failed": "a check has failed",
     "changes-requested": "a review asks for changes",
@@ -106,6 +89,7 @@ class AttemptExecutor:
         self._tester = WorkTester(parts, self.claim, self._blame)
         self._branch_lock = PlanBranchLock(self.claim)
         self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
+        self._agent = AgentStage(parts, self.claim, self._blame, self._tester, self._judge)
 
     async def run(self) -> AttemptResult:
         """Run the attempt while renewing its claim, and return its result once no process is left.
@@ -174,7 +158,8 @@ class AttemptExecutor:
         self._files.save_failed_output(result.whole_output)
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
         if is_success:
-            saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, was_idle=False, reviews=None)
+            saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, reviews=None)
+            saved = replace(saved, was_idle=False, last_words="")
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))
@@ -199,7 +184,9 @@ class AttemptExecutor:
                 self.claim.stage = saved.stage
             elif self.claim.dollars_spent is None and job.dollars_left is not None:
                 return AttemptResult(AgentAttemptEnding.CRASHED, "its runner was killed, and the cost is not known")
-            unfinished = await self._detect_unfinished_work(workspace) if saved.before and workspace.commit else None
+            unfinished = (
+                await self._agent.detect_unfinished_work(workspace) if saved.before and workspace.commit else None
+            )
             if unfinished and was_judging:
                 return unfinished
             conflicts = await self._prepare_workspace(workspace)
@@ -207,7 +194,7 @@ class AttemptExecutor:
                 detail = f"its agent will resolve the conflicts with {workspace.branch}"
                 return AttemptResult(AgentAttemptEnding.STOPPED, detail)
             if was_judging and saved.reply:
-                return await self._finish_reply(workspace, await context_task)
+                return await self._agent.finish_reply(workspace, await context_task)
             if was_judging:
                 return await self._judge.judge_work(workspace, await context_task, passed_before=saved.stage == "push")
             if not conflicts and self._may_skip_agent(saved, workspace):
@@ -226,7 +213,7 @@ class AttemptExecutor:
                 if failure.ending in NOT_STARTED_ENDINGS:
                     return failure
                 self._save_result(failure)
-            return await self._run_agent_and_judge(workspace, surroundings, await context_task, conflicts)
+            return await self._agent.run(workspace, surroundings, await context_task, conflicts)
         except PlanBranchConflict:
             if not job.turn:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
@@ -324,191 +311,3 @@ class AttemptExecutor:
 
     def _build_launch_job(self, workspace: Workspace) -> launch.LaunchJob:
         return self._parts.build_launch_job(self.job, workspace)
-
-    async def _run_agent_and_judge(
-        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
-    ) -> AttemptResult:
-        """Run the agent, then check, test and push its changes."""
-        # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
-        await self.claim.ensure_still_valid()
-        commit_before = workspace.commit
-        agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
-        if self.claim.stopped.done():
-            return self.claim.stopped.result()
-        if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
-            return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
-        if agent_exit.kind == "looped":
-            await workspace.collect_changes()
-            ending = AgentAttemptEnding.LOOPED if self.job.takes_replies else AgentAttemptEnding.SILENT
-            return AttemptResult(ending, agent_exit.detail)
-        has_finished = agent_exit.kind == "exited"
-        words = self._parts.get_agent_summary(self.job).read_text(self.job.turn)
-        if has_finished and (returned := await self._return_shelved_work(workspace, words)):
-            return returned
-        if has_finished and self.job.turn and workspace.get_intent(self.job.turn).title:
-            await self.claim.ensure_still_valid()
-            words = f"{words}\n\n{await apply_lone_title(self._parts, self.job, workspace, context)}".strip()
-        if has_finished and words and await self._has_left_remarks_unchanged(workspace):
-            return await self._accept_reply(workspace, context, agent_exit, words)
-        question = await find_question(words, self.job, workspace, has_finished=has_finished)
-        if question and await self._ask(workspace, question):
-            return _ASKED
-        if agent_exit.kind != "silent":
-            self.claim.begin_stage("judge", "testing")
-        changes = await workspace.collect_changes()
-        did_work = changes.edited and changes.commit != commit_before
-        if not (changes.edited or changes.findings):
-            self.claim.unpublished_work_path = ""
-        is_idle = has_finished and not did_work
-        must_ask = is_idle and (self._files.read_saved_attempt().was_idle or self._is_last_attempt)
-        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=must_ask):
-            return fault
-        if agent_exit.kind == "silent":
-            return AttemptResult(AgentAttemptEnding.SILENT, agent_exit.detail)
-        if unfinished := await self._detect_unfinished_work(workspace):
-            await self.claim.ensure_still_valid()
-            return unfinished
-        if has_finished:
-            self._files.update_attempt(misses_edit=False, was_idle=is_idle)
-        elif self._files.read_saved_attempt().misses_edit:
-            detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
-            return AttemptResult(AgentAttemptEnding.CRASHED, detail)
-        result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
-        if must_ask and result.ending in _ENDINGS_THAT_NEED_A_CHANGE:
-            if self.job.has_fallback:  # The bot hands the work over after this ending.
-                return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
-            self._save_result(result)
-            return _ASKED if await self._ask(workspace, words) else result
-        if agent_exit.kind == "crashed" and result.ending in (
-            AgentAttemptEnding.NO_CHANGE,
-            AgentAttemptEnding.TESTS_FAILED,
-        ):
-            return result._replace(
-                ending=AgentAttemptEnding.CRASHED, detail=f"{agent_exit.detail}, and {result.detail}"
-            )
-        return result
-
-    async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
-        """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""
-        may_go_on = not (self._is_last_attempt or QUESTION_PREFIX in words)
-        if not (may_go_on and await workspace.take_return_of_shelved_work(self.job.turn)):
-            return None
-        await self.claim.ensure_still_valid()
-        summary = sanitize_text(self._parts, self.job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
-        return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch", summary)
-
-    async def _ask(self, workspace: Workspace, words: str) -> bool:
-        question = await add_unpublished_list(self._parts, self.job, workspace, words)
-        return await post_question(self._parts, self.job, workspace, question)
-
-    async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
-        """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
-        if not self.job.takes_replies or REMARK_REASONS.isdisjoint(self.job.needs_repair):
-            return False
-        changes = await workspace.collect_changes()
-        return not (changes.edited or changes.findings)
-
-    async def _accept_reply(
-        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, words: str
-    ) -> AttemptResult:
-        """Take ``words`` for the answer to the remarks, unless they turn out to tell of an outage."""
-        self.claim.unpublished_work_path = ""
-        self.claim.begin_stage("judge", "testing")
-        summary = self._parts.get_agent_summary(self.job)
-        is_in_asked_form = summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
-        did_work = not may_be_outage(words, is_in_asked_form=is_in_asked_form)
-        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
-            return fault
-        words = await add_unpublished_list(self._parts, self.job, workspace, words)
-        reply = sanitize_text(self._parts, self.job, workspace, words)
-        add_to_log(self._files.log, f"--- its reply:\n{reply}")
-        self._files.update_attempt(before="", misses_edit=False, reply=reply[: runs.MAX_SUMMARY_CHARS])
-        summary.begin_turn(self.job.turn)  # The reply must not become the summary of a merge too.
-        return await self._finish_reply(workspace, context)
-
-    async def _finish_reply(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
-        """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
-        if workspace.merges_base:
-            return await self._judge.judge_work(workspace, context, passed_before=True)
-        self.claim.begin_stage("push", "ending")
-        return AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
-
-    async def _run_agent(
-        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
-    ) -> supervise.ProgramEnding:
-        """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
-        interrupted.
-        """
-        summary = self._parts.get_agent_summary(self.job)
-        summary.begin_turn(self.job.turn, continues_work=workspace.has_unpublished_commit)
-        await record_task(self.job, workspace, context)
-        prompt = self._parts.build_prompt(
-            self.job,
-            context,
-            conflicts,
-            surroundings.describe_for_agent(),
-            await workspace.list_unpublished(get_earlier_unpublished(self.job)),
-            old_failures=await self._tester.list_old_failures(workspace),
-        )
-        self._files.update_attempt(
-            before=workspace.commit,
-            error=_INTERRUPTED_MESSAGE,
-            unpushed_turn=None,
-            is_announced=False,
-            before_mend=None,
-            text_digest=self.job.text_digest,
-            misses_edit=self._files.read_saved_attempt().is_outdated(self.job.text_digest),
-        )
-        self.claim.unpublished_work_path = str(workspace.path)
-        self.claim.begin_stage("agent", "working")
-        agent_exit = await supervise.run_agent(
-            self._tester.build_launch_job(workspace, surroundings), prompt, self.claim.progress
-        )
-        self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
-        await record_summary(self._parts, self.job, workspace)
-        return agent_exit
-
-    async def _detect_profile_fault(
-        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
-    ) -> AttemptResult | None:
-        """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
-        if not did_work:
-            await self.claim.ensure_still_valid()  # It may have asked a question.
-        job = self._build_launch_job(workspace)
-        progress = self.claim.progress
-        if progress.most_seconds is not None:
-            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
-        if job.dollars is not None:
-            job = replace(job, dollars=job.dollars - (progress.dollars or 0))
-        # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
-        accepts_edit = agent_exit.kind == "exited" and self._files.read_saved_attempt().misses_edit
-        fault = await self._blame.judge_agent(
-            job, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
-        )
-        if fault and not did_work and progress.dollars is None:
-            # It did not reach its model, and must not be charged its whole allowance.
-            progress.dollars = 0
-        return fault
-
-    @property
-    def _is_last_attempt(self) -> bool:
-        """Whether no further attempt can follow this one.
-
-        That is also so if the agent reports no cost, since it is then charged the whole budget that the issue
-        has left.
-        """
-        return self.job.is_last or (self.claim.dollars_spent is None and self.job.dollars_left is not None)
-
-    async def _detect_unfinished_work(self, workspace: Workspace) -> AttemptResult | None:
-        """Record whether the last agent left its work unfinished, and return a result if the next attempt
-        must continue it.
-
-        That is so after an agent that changed something and broke off, unless no attempt is left.
-        """
-        saved = self._files.read_saved_attempt()
-        # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
-        has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
-        self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
-        if saved.error and has_changed and (self.job.has_fallback or not self._is_last_attempt):
-            return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
-        return None

@@ -148,6 +148,8 @@ class AttemptSituation:
     conflicts: Sequence[str] = ()
     earlier: str = ""
     """Why the last attempt failed."""
+    earlier_words: str = ""
+    """The summary of the last agent that wrote one."""
     output: str = ""
     """The output that belongs to the last attempt's failure."""
     output_file: str = ""
@@ -262,6 +264,9 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield format_block_quote(situation.output)
     if situation.output_file:
         yield f"The whole output is in the file `{situation.output_file}`.\n"
+    if situation.earlier and situation.earlier_words:
+        yield "An earlier agent wrote this summary, which no person has read. Keep in yours what still holds.\n"
+        yield format_block_quote(situation.earlier_words)
     if situation.earlier and situation.tests:
         yield _FAILED_TESTS_REMARK
 

@@ -38,7 +38,7 @@ def test_reply_is_posted_where_the_person_asked_and_uses_up_no_repair():
     reply(harness)
 
     assert (count_replies(harness, harness.issue), count_replies(harness, pull)) == (1, 0)
-    assert (harness.next().job, harness.standing(harness.issue)) == (None, "in-review")
+    assert (harness.next().job, harness.standing(harness.issue)) == (None, "in review")
     assert AGENT_RUNS.of(harness.state)[harness.get_item_id(harness.issue)].used.turns == 0
     (row,) = harness.listing().runs
     assert (row.ending, row.exact_ending, row.needs) == ("pull-request", "replied", None)

@@ -117,3 +117,12 @@ async def test_second_attempt_without_a_needed_change_asks_in_the_words_of_the_a
 
     assert [result.ending for result in results] == endings
     assert list_questions(attempt) == [f"Words {len(turns)}."]
+
+
+async def test_words_of_the_first_attempt_are_the_question_if_the_second_has_none(attempt):
+    await attempt.run("- exited The key is missing. " + TOKEN)
+    saved_words = attempt.files.read_saved_attempt().last_words
+    await attempt.run("-", token=11)
+
+    assert list_questions(attempt) == ["The key is missing. ***"]
+    assert TOKEN not in saved_words

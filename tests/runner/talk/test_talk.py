@@ -45,7 +45,7 @@ def check_words_of_people(day, review, merge_list):
 
 def check_words_of_agents(day, review):
     store = day.hosting.store
-    on_github = " ".join(row.body for row in (*store.comments.values(), *store.issues.values()))
+    on_github = " ".join(row.body or "" for row in (*store.comments.values(), *store.issues.values()))
     prompts = " ".join(start.prompt for start in day.starts)
     for start in day.starts:
         is_shown = start.word in on_github and start.word in review

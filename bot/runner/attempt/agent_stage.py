@@ -1,0 +1,271 @@
+"""Runs the agent of an attempt, and decides what it has left: work to judge, a reply, a question or a failure."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.features.claims.tools.arguments import ContextReport
+from bot.features.runs import arguments as runs
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.agents import supervise
+from bot.runner.agents.log import add_to_log
+from bot.runner.agents.output import SUMMARY_END_MARKER
+from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.intent import apply_lone_title, record_summary, record_task
+from bot.runner.attempt.judge import WorkJudge
+from bot.runner.attempt.question import find_question, post_question
+from bot.runner.attempt.work_tests import WorkTester
+from bot.runner.blame.agent_errors import may_be_outage
+from bot.runner.blame.failure_judge import FailureJudge
+from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.parts import RunnerParts
+from bot.runner.prompts.task import QUESTION_PREFIX
+from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.unpublished import add_unpublished_list
+from bot.runner.result import AttemptResult
+from bot.state.feature_tables.repairs import REMARK_REASONS
+
+_INTERRUPTED_MESSAGE = "the agent was interrupted"
+_ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
+_ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
+_ENDINGS_BY_INTERRUPTION = {
+    "limit": AgentAttemptEnding.LIMIT,
+    "sign-in": AgentAttemptEnding.SIGN_IN,
+    "quota": AgentAttemptEnding.QUOTA,
+}
+
+
+class AgentStage:
+    """The part of one attempt that begins with the start of its agent."""
+
+    def __init__(
+        self, parts: RunnerParts, claim: AttemptClaim, blame: FailureJudge, tester: WorkTester, judge: WorkJudge
+    ) -> None:
+        self._parts = parts
+        self._claim = claim
+        self._blame = blame
+        self._tester = tester
+        self._judge = judge
+        self._job = claim.job
+        self._files = parts.folder.get_issue_files(claim.job.item)
+        self._summary = parts.get_agent_summary(claim.job)
+
+    async def run(
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
+    ) -> AttemptResult:
+        """Run the agent, then check, test and push its changes."""
+        # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
+        await self._claim.ensure_still_valid()
+        commit_before = workspace.commit
+        agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
+        if self._claim.stopped.done():
+            return self._claim.stopped.result()
+        if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
+            return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
+        if agent_exit.kind == "looped":
+            await workspace.collect_changes()
+            ending = AgentAttemptEnding.LOOPED if self._job.takes_replies else AgentAttemptEnding.SILENT
+            return AttemptResult(ending, agent_exit.detail)
+        if result := await self._act_on_words(workspace, context, agent_exit):
+            return result
+        return await self._judge_changes(workspace, context, agent_exit, commit_before)
+
+    async def _act_on_words(
+        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding
+    ) -> AttemptResult | None:
+        """Return a result if the agent has replied or asked, or if it calls work finished that it has put aside."""
+        has_finished = agent_exit.kind == "exited"
+        words = self._summary.read_text(self._job.turn)
+        if has_finished:
+            if words:
+                self._files.update_attempt(last_words=self._clean_words(workspace, words))
+            if returned := await self._return_shelved_work(workspace, words):
+                return returned
+            if self._job.turn and workspace.get_intent(self._job.turn).title:
+                await self._claim.ensure_still_valid()
+                words = f"{words}\n\n{await apply_lone_title(self._parts, self._job, workspace, context)}".strip()
+            if words and await self._has_left_remarks_unchanged(workspace):
+                return await self._accept_reply(workspace, context, agent_exit, words)
+        question = await find_question(words, self._job, workspace, has_finished=has_finished)
+        return _ASKED if question and await self._ask_person(workspace, question) else None
+
+    async def _judge_changes(
+        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, commit_before: str
+    ) -> AttemptResult:
+        """Have the work tested and published, unless the agent has failed or the next one must finish it."""
+        has_finished = agent_exit.kind == "exited"
+        if agent_exit.kind != "silent":
+            self._claim.begin_stage("judge", "testing")
+        changes = await workspace.collect_changes()
+        did_work = changes.edited and changes.commit != commit_before
+        if not (changes.edited or changes.findings):
+            self._claim.unpublished_work_path = ""
+        is_idle = has_finished and not did_work
+        must_ask = is_idle and (self._files.read_saved_attempt().was_idle or self._is_last_attempt)
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=must_ask):
+            return fault
+        if agent_exit.kind == "silent":
+            return AttemptResult(AgentAttemptEnding.SILENT, agent_exit.detail)
+        if unfinished := await self.detect_unfinished_work(workspace):
+            await self._claim.ensure_still_valid()
+            return unfinished
+        if has_finished:
+            self._files.update_attempt(misses_edit=False, was_idle=is_idle)
+        elif self._files.read_saved_attempt().misses_edit:
+            detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
+            return AttemptResult(AgentAttemptEnding.CRASHED, detail)
+        if has_finished and self._has_remarks and self._is_answer_of_model(agent_exit):
+            self._files.update_attempt(broke_off=False)  # Its words settle what an earlier agent had begun.
+        result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
+        if result.ending not in _ENDINGS_THAT_NEED_A_CHANGE:
+            return result
+        if agent_exit.kind == "crashed":
+            detail = f"{agent_exit.detail}, and {result.detail}"
+            return result._replace(ending=AgentAttemptEnding.CRASHED, detail=detail)
+        return await self._give_up(workspace, result) if must_ask else result
+
+    async def _give_up(self, workspace: Workspace, result: AttemptResult) -> AttemptResult:
+        """Leave work that this agent does not change to the fallback, or else ask the person in the agent's words."""
+        if self._job.has_fallback:  # The bot hands the work over after this ending.
+            return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
+        return _ASKED if await self._ask_person(workspace, self._files.read_saved_attempt().last_words) else result
+
+    async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
+        """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""
+        may_go_on = not (self._is_last_attempt or QUESTION_PREFIX in words)
+        if not (may_go_on and await workspace.take_return_of_shelved_work(self._job.turn)):
+            return None
+        await self._claim.ensure_still_valid()
+        return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch")
+
+    async def _ask_person(self, workspace: Workspace, words: str) -> bool:
+        """Post ``words`` as the agent's question, and return whether they were posted."""
+        question = await add_unpublished_list(self._parts, self._job, workspace, words)
+        is_posted = await post_question(self._parts, self._job, workspace, question)
+        if is_posted:
+            self._files.update_attempt(was_idle=False, last_words="")
+        return is_posted
+
+    def _clean_words(self, workspace: Workspace, words: str) -> str:
+        return sanitize_text(self._parts, self._job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
+
+    def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
+        """Return whether the agent's words show by themselves that it has reached its model."""
+        is_in_asked_form = self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
+        return not may_be_outage(self._summary.read_text(self._job.turn), is_in_asked_form=is_in_asked_form)
+
+    @property
+    def _has_remarks(self) -> bool:
+        return self._job.takes_replies and not REMARK_REASONS.isdisjoint(self._job.needs_repair)
+
+    async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
+        """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
+        if not self._has_remarks:
+            return False
+        changes = await workspace.collect_changes()
+        return not (changes.edited or changes.findings)
+
+    async def _accept_reply(
+        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, words: str
+    ) -> AttemptResult:
+        """Take ``words`` for the answer to the remarks, unless they turn out to tell of an outage."""
+        self._claim.unpublished_work_path = ""
+        self._claim.begin_stage("judge", "testing")
+        did_work = self._is_answer_of_model(agent_exit)
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
+            return fault
+        words = await add_unpublished_list(self._parts, self._job, workspace, words)
+        reply = self._clean_words(workspace, words)
+        add_to_log(self._files.log, f"--- its reply:\n{reply}")
+        self._files.update_attempt(before="", misses_edit=False, reply=reply)
+        self._summary.begin_turn(self._job.turn)  # The reply must not become the summary of a merge too.
+        return await self.finish_reply(workspace, context)
+
+    async def finish_reply(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
+        """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
+        if workspace.merges_base:
+            return await self._judge.judge_work(workspace, context, passed_before=True)
+        self._claim.begin_stage("push", "ending")
+        return AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
+
+    async def _run_agent(
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
+    ) -> supervise.ProgramEnding:
+        """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
+        interrupted.
+        """
+        self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
+        await record_task(self._job, workspace, context)
+        prompt = self._parts.build_prompt(
+            self._job,
+            context,
+            conflicts,
+            surroundings.describe_for_agent(),
+            await workspace.list_unpublished(get_earlier_unpublished(self._job)),
+            old_failures=await self._tester.list_old_failures(workspace),
+        )
+        self._files.update_attempt(
+            before=workspace.commit,
+            error=_INTERRUPTED_MESSAGE,
+            unpushed_turn=None,
+            is_announced=False,
+            before_mend=None,
+            text_digest=self._job.text_digest,
+            misses_edit=self._files.read_saved_attempt().is_outdated(self._job.text_digest),
+        )
+        self._claim.unpublished_work_path = str(workspace.path)
+        self._claim.begin_stage("agent", "working")
+        agent_exit = await supervise.run_agent(
+            self._tester.build_launch_job(workspace, surroundings), prompt, self._claim.progress
+        )
+        self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
+        await record_summary(self._parts, self._job, workspace)
+        return agent_exit
+
+    async def _detect_profile_fault(
+        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
+    ) -> AttemptResult | None:
+        """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
+        if not did_work:
+            await self._claim.ensure_still_valid()  # It may have asked a question.
+        job = self._parts.build_launch_job(self._job, workspace)
+        progress = self._claim.progress
+        if progress.most_seconds is not None:
+            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
+        if job.dollars is not None:
+            job = replace(job, dollars=job.dollars - (progress.dollars or 0))
+        # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
+        accepts_edit = agent_exit.kind == "exited" and self._files.read_saved_attempt().misses_edit
+        fault = await self._blame.judge_agent(
+            job, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
+        )
+        if fault:
+            self._files.update_attempt(last_words="")
+        if fault and not did_work and progress.dollars is None:
+            # It did not reach its model, and must not be charged its whole allowance.
+            progress.dollars = 0
+        return fault
+
+    @property
+    def _is_last_attempt(self) -> bool:
+        """Whether no further attempt can follow this one.
+
+        That is also so if the agent reports no cost, since it is then charged the whole budget that the issue
+        has left.
+        """
+        return self._job.is_last or (self._claim.dollars_spent is None and self._job.dollars_left is not None)
+
+    async def detect_unfinished_work(self, workspace: Workspace) -> AttemptResult | None:
+        """Record whether the last agent left its work unfinished, and return a result if the next attempt
+        must continue it.
+
+        That is so after an agent that changed something and broke off, unless no attempt is left.
+        """
+        saved = self._files.read_saved_attempt()
+        # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
+        has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
+        self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
+        if saved.error and has_changed and (self._job.has_fallback or not self._is_last_attempt):
+            return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
+        return None
