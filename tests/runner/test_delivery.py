@@ -12,8 +12,9 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewFinding, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
+from bot.runner.git.intent import WorkIntent
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing import delivery
@@ -40,7 +41,7 @@ class Scene:
         launch = build_agent_job(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
         ref = IssueRef(RepoName("acme", "api"), 1)
         self.workspace: Any = SimpleNamespace(
-            published_commit="a" * 40, ref=ref, branch="ecos/1", path=launch.workspace
+            published_commit="a" * 40, ref=ref, branch="ecos/1", path=launch.workspace, get_intent=WorkIntent
         )
         self.parts = RunnerParts(
             profile=launch.profile,
@@ -80,16 +81,26 @@ async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(tm
     await scene.deliver(
         job,
         f"## Criteria\n- Drop {KEY}",
-        ignored=(f"lib/{KEY}.py",),
+        unpublished=(UnpublishedChange(f"lib/{KEY}.py", UnpublishedReason.IGNORED),),
         template=f"Risks {KEY}",
         review=ModelReview("judge", findings=(ReviewFinding(KEY),)),
     )
 
     body = scene.pulls[0]["body"]
-    for words in ("> ./a.py and ~/b had", "> - Drop", "- `lib/", "- `check", "\nRisks"):
+    for words in ("> ./a.py and ~/b had", "> - Drop", "- Ignored by git: `lib/", "- `check", "\nRisks"):
         assert words in body
     assert has_agent_mark(body)
-    assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job)}"
+    assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job, scene.workspace)}"
+
+
+async def test_subject_and_title_of_an_agent_have_no_secret(tmp_path: Path) -> None:
+    scene = Scene(tmp_path)
+    scene.workspace.get_intent = lambda turn: WorkIntent(turn, subject=f"fix: drop {KEY}", title=f"feat: hide {KEY}")
+
+    await scene.deliver(JOB)
+
+    assert build_commit_message(scene.parts, JOB, scene.workspace) == "fix: drop ***"
+    assert scene.pulls[0]["title"] == "feat: hide ***"
 
 
 async def test_pull_request_of_a_plan_has_no_secret_of_its_title(tmp_path: Path, monkeypatch) -> None:

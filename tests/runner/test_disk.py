@@ -61,7 +61,7 @@ async def test_published_workspace_is_removed_and_its_log_stays(machine):
 async def test_workspace_in_the_place_of_an_earlier_version_is_removed_by_the_next_runner(machine):
     attempt = await machine.claim_issue(WORK)
     await attempt.claim.end(await attempt.run())
-    [tree] = find_files(machine, "ecos-work")
+    [tree] = find_files(machine, "w1/api")
     tree.rename(tree.parent.with_name("1"))
     tree.parent.rmdir()
 

@@ -31,12 +31,12 @@ async def test_private_sibling_copy_is_removed_when_the_working_repository_becom
         machine.configure(siblings=("shop/api", "shop/missing"))
         agent = f"ls .. > {seen}; cat >> {seen}; echo $$ > work.txt"
         await machine.run_once(agent, "test ! -e work.txt", daily_attempts=1)
-        assert seen.read_text().startswith("api\necos-work\n")
+        assert seen.read_text().startswith("api\nweb\n")
         assert "`../api`" in seen.read_text()
 
         lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
         await machine.run_once(agent)
-        assert seen.read_text().startswith("ecos-work\n")
+        assert seen.read_text().startswith("web\n")
         assert "api" not in seen.read_text().replace(str(tmp_path), "")
         private, missing = [event.detail for event in machine.events if "no copy" in event.detail]
         assert private.replace("shop/api", "shop/missing") == missing

@@ -7,14 +7,14 @@ from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
 from bot.features.runs.arguments import RunnerJob
+from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner.publishing.description import (
     Report,
-    render_commit_subject,
     render_pull_description,
-    render_pull_title,
     render_update_comment,
 )
+from bot.runner.publishing.names import render_commit_subject, render_pull_title
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
@@ -150,7 +150,8 @@ def test_description_and_comment_of_interrupted_work_start_with_a_warning(langua
 @pytest.mark.slow
 def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() -> None:
     lines = ["word " * 100] * 200
-    report = Report(profile="a", summary="a\n" * 70_000, tests=lines, ignored=lines)
+    proof = CommitProof(unpublished=tuple(UnpublishedChange(line, UnpublishedReason.IGNORED) for line in lines))
+    report = Report(profile="a", summary="a\n" * 70_000, tests=lines, proof=proof)
 
     body = render_pull_description(job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines))
 

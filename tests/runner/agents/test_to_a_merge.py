@@ -114,7 +114,7 @@ async def test_hostile_issue_text_causes_no_shell_option_or_path_injection(tmp_p
             assert re.fullmatch(r"ecos/[0-9]+(-[a-z0-9]+)*", pull.branch.ref.name)
         folders = {Path(line) for line in (tmp_path / "folders").read_text("utf-8").splitlines()}
         inside = [folder.relative_to(tmp_path / "runner").as_posix() for folder in folders]
-        plain = [path for path in inside if re.fullmatch(r"work/\d+/w\d+/ecos-work", path)]
+        plain = [path for path in inside if re.fullmatch(r"work/\d+/w\d+/api", path)]
         assert len(plain) == len(texts)
     assert [*tmp_path.rglob("trap*")] == []  # noqa: ASYNC240
 

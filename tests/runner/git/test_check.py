@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.push_errors import ContentRefused
@@ -56,7 +57,7 @@ async def test_tool_artifacts_and_line_ending_changes_do_not_count_as_changes(or
     save(work.path, dict.fromkeys(litter, "x") | {"a.txt": "one\r\n", "opencode.json": "{ }"})
     assert (await work.collect_changes()).files == ()
     assert (work.path / "a.txt").read_bytes() == b"one\n"
-    assert await work.find_ignored_sources() == ()
+    assert await work.list_unpublished() == (UnpublishedChange("a.txt", UnpublishedReason.LINE_ENDS),)
 
 
 @pytest.mark.slow
@@ -79,7 +80,7 @@ async def test_gitignored_source_files_are_reported_unless_the_setup_command_mad
     write_files(work.path, {"generated/schema.py": ""})
     await work.finish_set_up()
     write_files(work.path, {"src/lib/cart.ts": "", "run.log": ""})
-    assert await work.find_ignored_sources() == ("src/lib/cart.ts",)
+    assert await work.list_unpublished() == (UnpublishedChange("src/lib/cart.ts", UnpublishedReason.IGNORED),)
 
 
 async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_it_is_deleted(origin):

@@ -63,8 +63,8 @@ async def test_next_agent_is_told_that_its_edit_of_a_sibling_was_undone(tmp_path
 
         assert await plan.run_once() == ["pull-request", "no-change", "pull-request"]
 
-        undone = plan.read_prompts()[1].partition("## Changes that were undone")[2]
-        assert "> ../api/halves.py\n" in undone
+        undone = plan.read_prompts()[1].partition("## Changes that are not published")[2]
+        assert "> In another repository: ../api/halves.py\n" in undone
         assert "pycache" not in undone
 
 

@@ -4,7 +4,14 @@ import pytest
 
 from bot.features.runs.arguments import EarlierPush, JointBranchTarget
 from bot.features.runs.verdicts.rule import JudgedCommit
-from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome, ModelReview
+from bot.record.proof import (
+    BaseComparison,
+    CommitProof,
+    EarlierTestsCheck,
+    EarlierTestsOutcome,
+    ModelReview,
+    UnpublishedReason,
+)
 from bot.runner.folder import SavedAttempt
 from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing.earlier_tests.starts import StartFinder
@@ -241,7 +248,7 @@ async def test_result_of_an_attempt_has_no_secret(attempt, turn):
 
 
 async def test_published_and_saved_reports_have_no_secret(attempt, repository):
-    attempt.workspace.record.undone_edits = (f"../core/{TOKEN}",)
+    attempt.workspace.record.unpublished.note_undone([f"../core/{TOKEN}"], UnpublishedReason.OTHER_REPOSITORY)
     hidden = f"{TOKEN[:5]}\N{ZERO WIDTH SPACE}{TOKEN[5:]}"
 
     result = await attempt.run(f"work exited {hidden}", turn=1, title=TOKEN, issue_token="of-the-issue-7c41d")

@@ -1,0 +1,100 @@
+"""The subjects of commits, the titles of pull requests, and the order of a description."""
+
+import re
+from types import SimpleNamespace
+
+import pytest
+from msgspec.structs import replace
+
+from bot.features.runs.arguments import JointBranchTarget
+from bot.runner.git import work_folder
+from bot.runner.publishing.description import (
+    Report,
+    add_issue_section,
+    render_joint_pull_footer,
+    render_pull_description,
+)
+from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title, render_pull_title
+from bot.text.agent_reports import split_off_names
+from tests.runner.test_delivery import JOB
+
+
+@pytest.mark.parametrize(
+    ("words", "name"),
+    [
+        ("feat(api)!: call total() once", "feat(api)!: call total() once"),
+        ("fix: round totals (closes #3, #4)", "fix: round totals"),
+        ("fix: #3 round totals", "fix: round totals"),
+        ("fix(#3): round totals", "fix: round totals"),
+        ("Fixes #3: round totals", "round totals"),
+        ("Round totals, fixes acme/web#3", "Round totals"),
+        ("Round totals and resolve https://github.com/a/b/issues/3", "Round totals"),
+        ("Issue 3: round totals", "round totals"),
+        ("Round totals for @ann, cc @bob [skip ci]", "Round totals for ann"),
+        ("Round totals [skip [no ci]ci]", "Round totals"),
+        ("Round totals\n\nCo-authored-by: Ann <a@example.com>", "Round totals"),
+        ("Round\x1b\0 totals", "Round totals"),
+        ("/ecos merge", "／ecos merge"),
+        ("修正合计", "修正合计"),
+        ("word " * 99, "word " * 19 + "word"),
+        *((words, "") for words in ("Ecos-Dropped: 3", "This reverts commit abcdef0.", "Fix #3", "Closes GH-3", "...")),
+    ],
+)
+def test_subject_of_an_agent_triggers_nothing(words, name):
+    assert clean_name(words) == name
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["COMMIT SUBJECT: fix: a", "**Commit subject:** `fix: a`", "- **SUBJECT: fix: a**", "## Commit subject\n\nfix: a"],
+)
+def test_marked_lines_are_taken_out_of_the_summary(line):
+    assert split_off_names(f"Title: bold now.\n{line}\nPR title: b `c`") == ("fix: a", "b `c`", "Title: bold now.")
+
+
+@pytest.mark.parametrize(
+    ("plan", "names", "title"),
+    [
+        ("Prices", ("feat: all", "feat: part"), "feat: all"),
+        ("Prices", ("", "feat: part"), "feat: part"),
+        ("Prices", (), "Prices"),
+        ("A sentence that was…", (), "Totals"),
+    ],
+)
+def test_joint_pull_request_has_a_short_title(plan, names, title):
+    assert render_pull_title(replace(JOB, joint=JointBranchTarget(branch="b", title=plan)), *names) == title
+
+
+@pytest.mark.parametrize(
+    ("title", "marked", "remark", "is_allowed"),
+    [
+        ("Ours", "Ours", {}, True),
+        ("Totals", "", {}, True),
+        ("Totals", "Ours", {}, False),
+        ("Theirs", "", {}, False),
+        ("Theirs", "Ours", {"text": "Rename this pull request"}, True),
+        ("Theirs", "Ours", {"text": "Rename this function"}, False),
+        ("Theirs", "Ours", {"text": "Bad title", "origin": "outsider"}, False),
+        ("Theirs", "Ours", {"text": "Bad title", "is_settled": True}, False),
+        ("Theirs", "Ours", {"text": "Bad title", "path": "index.html"}, False),
+    ],
+)
+def test_title_of_a_person_stays_unless_a_maintainer_asks(title, marked, remark, is_allowed):
+    context = {"reviews": [{"origin": "maintainer"} | remark]}
+    description = marked and mark_own_title(mark_own_title("Text", title), marked)
+    assert may_replace_title(JOB, context, title=title, description=description, new_title="fix: a") is is_allowed
+
+
+def test_description_begins_with_what_changed():
+    report = Report(profile="a", summary="Rounded.")
+    assert render_pull_description(JOB, report).startswith("## What changed\n\nThese are the agent’s own words.")
+    joint = render_joint_pull_footer(JOB, "Risks")
+    for number in (1, 2):
+        joint = add_issue_section(joint, replace(JOB, number=number), report, "")
+    assert re.fullmatch(r"# `Totals`\n\n## What changed.*Closes #1.*Closes #2.*Risks", joint, re.DOTALL)
+
+
+@pytest.mark.parametrize(("name", "folder"), [("aux", "ecos-work"), ("Web", "ecos-work"), ("a" * 100, "a" * 40)])
+def test_folder_of_a_workspace_fits_windows_and_its_siblings(monkeypatch, name, folder):
+    monkeypatch.setattr(work_folder, "sys", SimpleNamespace(platform="win32"))
+    assert work_folder.name_working_tree(name, ["web"]) == folder
