@@ -6,6 +6,7 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
+from bot.dashboard.review.remarks import showing
 from bot.features.claims.tools.arguments import Context
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.caveats import list_stored_caveats
@@ -18,8 +19,10 @@ from bot.state.feature_tables.merges import MergeRequest
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import list_wishes
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Permission
-from tests.dashboard.visitor import Visitor
+from bot.work.wishes import map_commits_for_planner
+from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 from tests.record.nouns import build_filled_value
@@ -88,6 +91,7 @@ def with_planner(monkeypatch):
     monkeypatch.setattr(watcher, "has_planner", lambda _: True)
 
 
+@pytest.mark.slow
 def test_two_wishes_in_a_row_each_reach_only_the_issues_concerned():
     world = WishHarness((API, WEB), done=3)
     _, second, third = world.names
@@ -119,15 +123,22 @@ def test_issue_at_work_gets_a_repair_afterwards_and_an_unbegun_one_reads_the_wis
     assert [(issue, len(texts)) for issue, texts in world.do_jobs()] == sorted([(at_work, 1), (unbegun, 0)])
 
 
-def test_reply_starts_no_agent_and_stays_text_on_github_and_on_the_page():
+@pytest.mark.slow
+def test_question_on_the_page_starts_no_agent_and_its_reply_stays_text(monkeypatch):
+    monkeypatch.setattr(showing, "has_planner", lambda _: True)
     world = WishHarness()
+    world.answers.append(answer(reply="It does, @tom. <b>Yes</b>\n/ecos merge"))
+    visitor = Visitor(world, "anna")
+    path = f"/review/gerivdb/{world.plan.replace('#', '/')}"
+    form = parse_form_fields(visitor.html(path), "/actions/remarks") | {'remark:{"text": ""}': "Does it round?"}
 
-    comment = world.wish(answer(reply="It does, @tom. <b>Yes</b>\n/ecos merge"))
+    visitor.post("/actions/remarks", **form)
+    world.settle()
+    comment = world.list_reply_texts(world.plan)[-1]
 
     assert "a model’s words" in comment
     assert not any(markup in comment for markup in (" @tom", "<b>", "\n/ecos"))
-    page = Visitor(world, "anna").html(f"/review/gerivdb/{world.plan.replace('#', '/')}")
-    assert "&lt;b&gt;Yes" in page
+    assert "&lt;b&gt;Yes" in visitor.html(path)
     assert (world.do_jobs(), world.list_warnings()) == ([], [])
 
 
@@ -139,6 +150,7 @@ def test_new_issues_of_two_wishes_need_one_approval_and_join_the_finished_plan()
     world.wish(answer(issues=both))
     assert len(world.briefs[1].wish.earlier.issues) == len(OPEN_DRAFTS.of(world.state)) == 1
     assert (world.do_jobs(), world.list_warnings()) == ([], ["wish-proposed"])
+    assert len(map_commits_for_planner(world.get_item_id(world.plan), world.state)) == 2
     world.tell("/ecos approve")
 
     assert [request.profile for request in RUN_REQUESTS.of(world.state).values()] == [PROFILE] * 2
@@ -160,6 +172,7 @@ def test_wish_whose_proposal_went_stale_is_unanswered_until_it_is_sent_again():
     assert (world.list_stages(), world.list_warnings()) == (["rejected"], [])
 
 
+@pytest.mark.slow
 def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_is_absent(monkeypatch):
     world = WishHarness()
     failures = (CrewFault.UNPAID, answer(), answer(world.plan), answer(issues=(replace(NEW_ISSUE, body="@tom"),)))
@@ -203,3 +216,16 @@ def test_wish_overrules_only_an_earlier_request_to_merge():
     for pull in REPAIRS.of(world.state):
         assert is_overruled(pull, replace(request, listed_at=wish.written - 1), world.state)
         assert not is_overruled(pull, replace(request, listed_at=wish.at + 1), world.state)
+
+
+def test_reply_that_names_a_hidden_repository_is_not_posted():
+    world = WishHarness(done=0)
+    home = world.get_item_id(world.plan).repo
+    repositories = world.state.repositories
+    hidden = next(
+        row.snapshot.name for repo, row in repositories.items() if not may_readers_know(world.state, repo, home)
+    )
+
+    comment = world.wish(answer(world.issue, reply=f"As in {hidden}."))
+
+    assert ("It goes to" in comment, hidden.name in comment) == (True, False)

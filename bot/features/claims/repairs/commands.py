@@ -37,7 +37,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.kind import kind
-from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Span, make_salted_text
@@ -55,6 +55,7 @@ from bot.state.feature_tables.repairs import (
     get_repair_state,
     is_agent_pull,
 )
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.feature_tables.wishes import Wish
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -206,6 +207,8 @@ def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situ
         return CommandAnswer(WishRefused(lacks_words=True))
     if speaker.was_answered:  # The planner got it before a restore.
         return CommandAnswer(None)
+    if speaker.origin and is_standing_back(situation.known):  # It would be planned twice.
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, "repair"))
     wish = Wish(
         key=f"{situation.cause}:{speaker.origin.comment if speaker.origin else 0}:{instruction.words.start}",
         by=Actor(speaker.provenance.by, speaker.provenance.login),

@@ -66,6 +66,8 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
         )
         rows.append(row)
     instructions = replace(brief.wish, issues_at_work=tuple(rows), wants_issues=wish.wants_issues)
+    if instructions.earlier and any(issue.lines for issue in instructions.earlier.issues):
+        return replace(brief, wish=instructions)  # The open proposal must keep its lines.
     return replace(brief, wish=instructions, theory=(), omitted=0)
 
 

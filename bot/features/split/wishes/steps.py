@@ -74,9 +74,11 @@ def find_stage_after_draft(plan: IssueId, wish: Wish, state: State) -> WishStage
     """Return the stage of ``wish``, given that its split may have ended."""
     if wish.stage is WishStage.PLANNING and wish.draft not in OPEN_DRAFTS.of(state):
         return WishStage.UNANSWERED
-    if wish.stage is not WishStage.PROPOSED or any(list_open_drafts(plan, state, DraftPurpose.SPLIT)):
-        return wish.stage
     split = SPLITS.of(state).get(plan)
+    is_approved = split is not None and split.draft == wish.draft
+    may_be_open = not is_approved and any(list_open_drafts(plan, state, DraftPurpose.SPLIT))
+    if wish.stage is not WishStage.PROPOSED or may_be_open:
+        return wish.stage
     if split is None or split.at < wish.at:
         return WishStage.UNANSWERED
     return wish.stage if split.underway else WishStage.FILED
