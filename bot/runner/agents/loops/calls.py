@@ -92,6 +92,8 @@ def _list_updates(event: dict[str, Any]) -> Iterator[_CallUpdate]:
                 result=event.get("output") or get_nested_value(event, "error", "message"),
                 status=event.get("status"),
             )
+        case _:
+            pass
 
 
 def _list_claude_updates(blocks: list[Any], caller: object) -> Iterator[_CallUpdate]:
@@ -102,3 +104,5 @@ def _list_claude_updates(blocks: list[Any], caller: object) -> Iterator[_CallUpd
             case {"type": "tool_result", "tool_use_id": call_id}:
                 status = "failed" if block.get("is_error") else "completed"
                 yield _CallUpdate(call_id, result=block.get("content"), status=status)
+            case _:
+                pass

@@ -1,5 +1,6 @@
 """Decides whether tool calls are a loop: a run of calls that bring nothing new, wait for nothing and change no file."""
 
+import hashlib
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -76,8 +77,8 @@ class LoopRule:
     """Counts the repeated calls since an agent's last sign of life."""
 
     def __init__(self) -> None:
-        self._seen = set[int]()
-        self._repeats = Counter[int]()
+        self._seen = set[bytes]()
+        self._repeats = Counter[bytes]()
         self._has_background_task = False
 
     @property
@@ -90,7 +91,8 @@ class LoopRule:
     def add_call(self, call: ToolCall) -> bool:
         """Count ``call``, and return whether the agent is in a loop with it."""
         result = "\n".join(_list_values(call.result))
-        key = hash((call.caller, call.tool, *_list_values(call.arguments), call.has_failed, _NOISE.sub("", result)))
+        parts = call.caller, call.tool, *_list_values(call.arguments), call.has_failed, _NOISE.sub("", result)
+        key = hashlib.sha256(ascii(parts).encode()).digest()
         if self._is_waiting(call, result):
             self._repeats.clear()
         elif key in self._seen:

@@ -2,8 +2,8 @@
 
 import asyncio
 import os
-import stat
 import time
+import zlib
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -31,7 +31,7 @@ class LoopWatch:
         self._reader = ToolCallReader()
         self._rule = LoopRule()
         self._started_at = time.time() - _CLOCK_MARGIN_SECONDS
-        self._files_digest: int | None = None
+        self._file_states: dict[str, int] | None = None
         self._found_at = 0.0
         self._later_calls = 0
 
@@ -49,9 +49,9 @@ class LoopWatch:
         verdicts = [self._rule.add_call(call) for call in calls]
         if not (calls and self._rule.has_repeats):
             return
-        digest = await asyncio.to_thread(lambda: hash(frozenset(self._list_file_states())))
-        if digest != self._files_digest:
-            self._files_digest = digest
+        file_states = await asyncio.to_thread(lambda: dict(self._list_file_states()))
+        if file_states != self._file_states:
+            self._file_states = file_states
             self._rule.note_changed_files()
         elif verdicts[-1]:
             self._found_at = time.monotonic()
@@ -65,6 +65,6 @@ class LoopWatch:
                 path = Path(folder, name)
                 with suppress(OSError):  # The agent is at work.
                     status = path.lstat()
-                    is_small_file = stat.S_ISREG(status.st_mode) and status.st_size <= _MAX_READ_BYTES
-                    is_read = is_small_file and status.st_mtime >= self._started_at
-                    yield str(path), hash(path.read_bytes()) if is_read else status.st_mtime_ns
+                    is_new_and_small = status.st_mtime >= self._started_at and status.st_size <= _MAX_READ_BYTES
+                    is_read = is_new_and_small and not path.is_symlink() and path.is_file()
+                    yield str(path), zlib.crc32(path.read_bytes()) if is_read else status.st_mtime_ns
