@@ -276,6 +276,8 @@ class LaunchJob:
         variables = (
             (environment.AGENT_OUTPUT_VARIABLES if agent else environment.select_output_variables(self.environment))
             | environment.FIXED_VARIABLES
+            # By the folder's name, Docker Compose would share containers and volumes with the user's own clone.
+            | {"COMPOSE_PROJECT_NAME": self.id}
             | environment.build_git_variables(self.git_settings)
             | dict(self.command_variables)
             | passed_through

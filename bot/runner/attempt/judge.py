@@ -7,6 +7,7 @@ from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import UnpublishedChange
 from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
@@ -26,6 +27,8 @@ from bot.runner.publishing.delivery import (
     keep_report,
     open_or_update_pull,
 )
+from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.renaming import rename_pull
 from bot.runner.result import AttemptResult, PlannedPush
 
 MAX_PUSH_TRIES = 3
@@ -137,11 +140,11 @@ class WorkJudge:
         """Build the commit, test it, have it reviewed and push it. Return None if the work must be judged again."""
         job = self._job
         surroundings = await self._tester.place_surroundings(workspace)
-        ignored = await workspace.find_ignored_sources()
+        unpublished = await workspace.list_unpublished(get_earlier_unpublished(job))
         needs_only_tests = self._needs_only_tests(changes)
         if job.tries_pins and workspace.merges_base:  # The pins may move only on top of the base's new lock file.
             needs_only_tests = False
-        message = build_commit_message(self._parts, job)
+        message = build_commit_message(self._parts, job, workspace)
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
         passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
         if job.tries_pins and isinstance(passed, PassedWork):
@@ -168,7 +171,7 @@ class WorkJudge:
                     return None
             is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
             evidence = replace(
-                await self._gather_evidence(workspace, ignored, passed),
+                await self._gather_evidence(workspace, unpublished, passed),
                 review=review,
                 merged_onto=workspace.head_commit if is_clean_merge else "",
             )
@@ -193,25 +196,24 @@ class WorkJudge:
     def _report_no_change(self) -> AttemptResult:
         """Return the result for an agent that changed nothing.
 
-        The agent's summary, which may say why, is passed on to the log and to the next prompt.
+        The agent's summary, which may say why, goes into the log.
         """
         summary = self._parts.get_agent_summary(self._job).read_text(self._job.turn)
         summary = self._parts.gather_secrets(self._job).mask(summary)[:TAIL_CHARACTERS]
         if summary:
             add_to_log(self._files.log, f"--- its summary:\n{summary}")
-        return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed", summary)
+        return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
 
     async def _gather_evidence(
-        self, workspace: Workspace, ignored: tuple[str, ...], passed: PassedWork
+        self, workspace: Workspace, unpublished: tuple[UnpublishedChange, ...], passed: PassedWork
     ) -> WorkEvidence:
         stand_ins = passed.surroundings.stand_ins
         return WorkEvidence(
             broke_off=self._files.read_saved_attempt().broke_off,
-            ignored=ignored,
+            unpublished=unpublished,
             template="" if self._job.turn else await workspace.read_pull_template(),
             stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
             only_in_workspace=passed.only_in_workspace,
-            undone_edits=workspace.undone_edits,
             earlier_tests=passed.earlier_tests,
             comparison=passed.comparison,
             uncovered_folders=passed.uncovered_folders,
@@ -241,6 +243,7 @@ class WorkJudge:
         """
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
+        await rename_pull(self._parts, self._job, workspace, context)
         try:
             is_pushed = await workspace.publish(changes, commit)
         except ContentRefused as refusal:
