@@ -8,7 +8,7 @@ import msgspec
 
 from bot.record.proof import UnpublishedReason
 from bot.runner.git.intent import WorkIntent
-from bot.runner.git.unpublished.ledger import UnpublishedLedger
+from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import replace_file
 from bot.vocabulary import IssueRef

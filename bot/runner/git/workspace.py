@@ -7,6 +7,7 @@ step first commits what an agent has left, so nothing is lost.
 
 import asyncio
 import secrets
+import time
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from copy import deepcopy
@@ -37,10 +38,10 @@ from bot.runner.git.record import WorkspaceRecord, read_record, write_record
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
-from bot.runner.git.unpublished.ignored import judge_ignored_files
-from bot.runner.git.unpublished.ledger import make_printable
+from bot.runner.git.unpublished.ignored import find_changed_products, judge_ignored_files
 from bot.runner.git.unpublished.shelved import find_shelved_work
 from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
+from bot.runner.git.unpublished_ledger import make_printable
 from bot.runner.git.work_folder import SPARE_TREE_NAME, Copy, WorkFolder, name_test_checkout
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
@@ -165,11 +166,6 @@ class Workspace:
     def head_commit(self) -> str:
         """The newest commit of the branch on GitHub, as the runner last saw it."""
         return self._record.pushed
-
-    @property
-    def undone_edits(self) -> tuple[str, ...]:
-        """The files of siblings that agents changed since the last push, each as ``../NAME/PATH``."""
-        return self._record.undone_edits
 
     @property
     def base_commit(self) -> str:
@@ -453,6 +449,7 @@ class Workspace:
             await self._work_folder.record_built_files(git)
             self._record.unpublished.of_set_up = {*await find_unseen_changes(tree, self.path)}
             self._record.submodule_heads = await tree.read_submodule_heads()
+            self._record.unpublished.set_up_ended_ns = time.time_ns()
             self._record.set_up = True
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
@@ -523,9 +520,6 @@ class Workspace:
         own_paths = {path for row in (earlier, self._record) for path in await read_diff(git, row.start, row.commit)}
         return own_paths.intersection(await read_diff(git, earlier.commit, self.commit))
 
-    async def find_ignored_sources(self) -> tuple[str, ...]:
-        return ()
-
     def get_intent(self, turn: int) -> WorkIntent:
         return self._record.intent if self._record.intent.turn == turn else WorkIntent(turn)
 
@@ -552,8 +546,12 @@ class Workspace:
             record = self._record
             ledger = record.unpublished
             ledger.note_undone(await self._work_folder.find_edits(git), UnpublishedReason.OTHER_REPOSITORY)
-            ignored = {*await tree.list_untracked("--ignored")}.difference(record.installed)
-            on_disk = make_printable(await asyncio.to_thread(judge_ignored_files, self.path, ignored))
+            ignored = {*await tree.list_untracked("--ignored")}
+            on_disk = await asyncio.to_thread(judge_ignored_files, self.path, ignored.difference(record.installed))
+            if ledger.set_up_ended_ns:
+                products = ignored.intersection(record.installed)
+                on_disk |= await asyncio.to_thread(find_changed_products, self.path, products, ledger.set_up_ended_ns)
+            on_disk = make_printable(on_disk)
             ledger.seen_on_disk.update(on_disk)
             self._save_record(busy=record.busy)
             changed = await read_diff(self._clone.git, record.start, record.commit) if earlier else {}

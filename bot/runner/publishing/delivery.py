@@ -38,16 +38,12 @@ class WorkEvidence:
 
     broke_off: bool = False
     """Whether the last agent that changed anything did not finish."""
-    ignored: tuple[str, ...] = ()
-    """New source files that git ignores."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     template: str = ""
     """The repository's template for pull requests."""
     stand_ins: tuple[str, ...] = ()
     """The siblings that stood in for pinned packages, each with its commit."""
     only_in_workspace: bool = False
-    undone_edits: tuple[str, ...] = ()
-    """The files of siblings that the agent changed."""
     earlier_tests: EarlierTestsCheck | None = None
     comparison: BaseComparison | None = None
     uncovered_folders: tuple[str, ...] = ()
@@ -58,8 +54,8 @@ class WorkEvidence:
     """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
 
 
-def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace = None) -> str:
-    title, subject = _read_title_and_subject(parts, job, workspace) if workspace else ("", "")
+def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> str:
+    title, subject = _read_title_and_subject(parts, job, workspace)
     return render_commit_subject(_mask_title(parts, job), subject or title)
 
 

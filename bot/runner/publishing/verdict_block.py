@@ -5,7 +5,7 @@ from textwrap import indent
 
 from bot.features.runs.verdicts.marks import CUT_LINE, enclose_verdict, find_unedited_verdict
 from bot.features.runs.verdicts.rule import Verdict
-from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_unshown_names
+from bot.features.runs.verdicts.wording import MAX_NAMES_PER_REMARK, Remark, WordedVerdict, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.runner.publishing.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code
@@ -14,7 +14,6 @@ from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 
 MAX_VERDICT_CHARS = 8_000
-MAX_NAMES_PER_REMARK = 10
 _TEXTS = MessageTemplates(__file__)
 
 

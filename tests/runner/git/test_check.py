@@ -1,5 +1,8 @@
 """Which files the check before a push refuses, and which it leaves out of the agent's changes."""
 
+import os
+import time
+
 import pytest
 
 from bot.record.proof import UnpublishedChange, UnpublishedReason
@@ -81,6 +84,8 @@ async def test_gitignored_source_files_are_reported_unless_the_setup_command_mad
     await work.finish_set_up()
     write_files(work.path, {"src/lib/cart.ts": "", "run.log": ""})
     assert await work.list_unpublished() == (UnpublishedChange("src/lib/cart.ts", UnpublishedReason.IGNORED),)
+    os.utime(work.path / "generated/schema.py", (0, time.time() + 1))
+    assert UnpublishedChange("generated/schema.py", UnpublishedReason.BY_PRODUCT) in await work.list_unpublished()
 
 
 async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_it_is_deleted(origin):

@@ -11,8 +11,8 @@ from bot.record.proof import UnpublishedReason as Why
 from bot.runner.git.check import PathProblem
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.unpublished.ignored import judge_ignored_files
-from bot.runner.git.unpublished.ledger import UnpublishedLedger
 from bot.runner.git.unpublished.shelved import has_change
+from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.git.work_folder import Copy
 from bot.vocabulary import IssueRef, Language, RepoName
 from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files

@@ -52,7 +52,6 @@ class ScriptedWorkspace(Workspace):
     place_siblings = write_dependency_files = returning(None)
     begin_set_up = finish_set_up = undo_set_up = returning(None)
     rebase_onto_newest_tip = returning(value=False)
-    find_ignored_sources = returning(())
     take_return_of_shelved_work = returning(value=False)
     read_pull_template = returning("")
 

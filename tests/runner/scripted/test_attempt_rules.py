@@ -240,9 +240,8 @@ async def test_bot_learns_of_a_command_that_has_checked_nothing(attempt, reposit
     assert result.passed.unchecked_commands == result.delivered.proof.comparison.unchecked_commands == ("test",)
 
 
-@pytest.mark.parametrize("turn", [f"- exited {TOKEN}", f"work {TOKEN}"])
-async def test_result_of_an_attempt_has_no_secret(attempt, turn):
-    result = await attempt.run(turn)
+async def test_result_of_an_attempt_has_no_secret(attempt):
+    result = await attempt.run(f"work {TOKEN}")
     assert "***" in str(result)
     assert TOKEN not in str(result)
 

@@ -29,6 +29,8 @@ from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 
 TEXTS = MessageTemplates(__file__)
+MAX_NAMES_PER_REMARK = 10
+"""The number of names that a text on GitHub shows of one remark."""
 _SHORT_COMMIT_CHARS = 7
 _CAUSES_WITH_FILES = (VerdictCause.EARLIER_TESTS_FAIL, VerdictCause.FEWER_TESTS, VerdictCause.EARLIER_TESTS_UNKNOWN)
 
@@ -119,8 +121,10 @@ def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iter
 def word_unpublished(changes: Sequence[UnpublishedChange], language: Language) -> Iterator[Remark]:
     """Yield each reason why changes are not published, with its files."""
     for reason in UnpublishedReason:
-        if paths := tuple(change.path for change in changes if change.reason is reason):
-            yield Remark(str(TEXTS[language].why_unpublished(why=reason.value)), paths, name_count=len(paths))
+        paths = tuple(change.path for change in changes if change.reason is reason)
+        for start in range(0, len(paths), MAX_NAMES_PER_REMARK):
+            words = str(TEXTS[language].why_unpublished(why=reason.value))
+            yield Remark(words, paths[start : start + MAX_NAMES_PER_REMARK])
 
 
 def word_reason(reason: VerdictReason, language: Language) -> WordedReason:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from bot.record.proof import UnpublishedReason
 from bot.runner.git.litter import find_litter, has_same_settings, is_agent_settings_file
-from bot.runner.git.unpublished.ledger import Reasons
+from bot.runner.git.unpublished_ledger import Reasons
 from bot.system.files import is_link
 
 MAX_FILES_PER_IGNORED_FOLDER = 2_000
@@ -37,6 +37,16 @@ def judge_ignored_files(root: Path, ignored: Iterable[str]) -> Reasons:
     paths = {path for entry in ignored for path in islice(_list_files(root, entry), MAX_FILES_PER_IGNORED_FOLDER)}
     litter = find_litter(paths)
     return {path: reason for path in paths if (reason := _judge_file(root, path, litter.get(path, "")))}
+
+
+def find_changed_products(root: Path, installed: Iterable[str], since_ns: int) -> Reasons:
+    """Find what was written among the files that the set-up has ``installed``, apart from packages and caches."""
+    changed = {}
+    for path in judge_ignored_files(root, installed):
+        with suppress(OSError):
+            if (root / path).lstat().st_mtime_ns > since_ns:
+                changed[path] = UnpublishedReason.BY_PRODUCT
+    return changed
 
 
 def _judge_file(root: Path, path: str, litter_path: str) -> UnpublishedReason | None:

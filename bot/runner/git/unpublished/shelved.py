@@ -8,7 +8,7 @@ from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.tree_entries import read_contents, read_entries
-from bot.runner.git.unpublished.ledger import Reasons, make_printable
+from bot.runner.git.unpublished_ledger import Reasons, make_printable
 
 
 async def find_shelved_work(tree: WorkingTree, record: WorkspaceRecord) -> dict[str, Reasons]:

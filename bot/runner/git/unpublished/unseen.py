@@ -8,7 +8,7 @@ from bot.runner.git.diff import SUBMODULE_MODE
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import split_nul_separated
 from bot.runner.git.tree import WorkingTree
-from bot.runner.git.unpublished.ledger import Reasons, make_printable
+from bot.runner.git.unpublished_ledger import Reasons, make_printable
 
 
 async def find_unseen_changes(tree: WorkingTree, root: Path) -> Reasons:

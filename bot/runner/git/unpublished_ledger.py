@@ -27,6 +27,8 @@ class UnpublishedLedger:
     """The unpublished files that this workspace has had. If one is gone, an agent has moved or withdrawn it."""
     of_set_up: set[str] = field(default_factory=set)
     """The changes that the set-up has made where git does not look."""
+    set_up_ended_ns: int | None = None
+    """When the set-up ended. What it has made and is newer than that was changed by an agent."""
     returned_commits: set[str] = field(default_factory=set)
     """Those of ``shelved`` that do not go back to an agent any more."""
     returned_turn: int | None = None
