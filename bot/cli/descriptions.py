@@ -69,7 +69,8 @@ DESCRIPTIONS = {
     "repair": """
         Send ITEM, a pull request that an agent opened or one of its issues, back to an agent.
 
-        Say in your own WORDS what the agent should change.
+        Say in your own WORDS what the agent should change. If ITEM is a plan, its planner sends them to the issues
+        concerned, proposes new issues, or replies.
     """,
     "plan": """
         List the open pull requests of the plan ITEM in the order in which they can merge.

@@ -27,7 +27,8 @@ def choose_run_request(plan: IssueId, wish: Wish, state: State) -> RunRequest | 
     """Return the request that gives new issues to the plan's profile, or None if no runner has work of ``plan``."""
     issues = list_open_issues(plan, state)
     if requests := [*filter(None, map(RUN_REQUESTS.of(state).get, issues))]:
-        return replace(max(requests, key=lambda request: request.at), despite_base=False)
+        latest = max(requests, key=lambda request: request.at)
+        return RunRequest(latest.by, latest.profile)
     runs = filter(None, map(AGENT_RUNS.of(state).get, issues))
     return next((RunRequest(wish.by, run.attempts[0].profile) for run in runs if run.attempts), None)
 
