@@ -15,8 +15,6 @@ def format_conversation(conversation: Conversation) -> Iterator[str]:
             yield "    It is on its way to an agent."
         elif comment.steps:
             yield f"    To send it to an agent: {' or '.join(f'`{step.command}`' for step in comment.steps)}"
-    if not conversation.is_complete:
-        yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
     for answer in conversation.answered_unchanged:
         yield f"\nA remark on {answer.item.name}, in {answer.pull_request.name}, is answered, unchanged:"
         for remark in answer.remarks:

@@ -95,6 +95,8 @@ def _show_doubts(review: Review) -> None:
     for issue in review.unchanged:
         print_safe_text("\n".join(_describe_unchanged_issue(issue)))
     _show_verdicts(review, Verdict.NOT_CHECKED)
+    if not review.conversation.is_complete:
+        print_safe_text("\nGitHub could not be asked for all comments, so some may have reached no agent.")
 
 
 def _show_verdicts(review: Review, result: Verdict) -> None:
