@@ -25,7 +25,10 @@ from bot.runner.publishing.description import get_earlier_unpublished
 from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
 from bot.state.feature_tables.repairs import REMARK_REASONS
+from bot.text.templates import MessageTemplates
+from bot.vocabulary import Language
 
+_TEXTS = MessageTemplates(__file__)
 _INTERRUPTED_MESSAGE = "the agent was interrupted"
 _ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
 _ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
@@ -129,7 +132,12 @@ class AgentStage:
         """Leave work that this agent does not change to the fallback, or else ask the person in the agent's words."""
         if self._job.has_fallback:  # The bot hands the work over after this ending.
             return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
-        return _ASKED if await self._ask_person(workspace, self._files.read_saved_attempt().last_words) else result
+        if words := self._files.read_saved_attempt().last_words:
+            note = _TEXTS[Language(self._job.language)].idle(
+                do_tests_fail=result.ending is AgentAttemptEnding.TESTS_FAILED
+            )
+            words = f"{words}\n\n{note}"
+        return _ASKED if await self._ask_person(workspace, words) else result
 
     async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
         """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""

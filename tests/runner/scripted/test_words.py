@@ -20,7 +20,7 @@ def accept_questions(attempt):
 
 
 def list_questions(attempt):
-    return [request.question for request in attempt.requests if isinstance(request, Ask)]
+    return [request.question.partition("\n")[0] for request in attempt.requests if isinstance(request, Ask)]
 
 
 @pytest.mark.parametrize("words", ["It keeps the order.", "Already done: it does.", "QUESTION: Which list?"])
@@ -126,3 +126,13 @@ async def test_words_of_the_first_attempt_are_the_question_if_the_second_has_non
 
     assert list_questions(attempt) == ["The key is missing. ***"]
     assert TOKEN not in saved_words
+
+
+async def test_question_says_that_the_tests_fail_although_the_agent_calls_them_right(attempt):
+    attempt.repository.runs = {"red": "+a -b"}
+    await attempt.run("red")
+
+    await attempt.run("- exited All is well.", token=11, is_last=True)
+
+    (asked,) = (request for request in attempt.requests if isinstance(request, Ask))
+    assert "the tests still fail" in asked.question
