@@ -26,6 +26,7 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
         "Not checked:\n"
         f"  {harness.issue} A part, in WAZAA#60\n"
         "    ecos has no record of how this work was tested. A person or an older runner may have pushed it.\n\n"
+        "GitHub could not be asked for all comments, so some may have reached no agent.\n\n"
         "WAZAA#60 Fix, by coder\n"
         "  Checks: none known (GitHub was not asked)\n"
         f"  {harness.issue} A part\n"
