@@ -389,7 +389,7 @@ class SplitLookups(TextTrustChecker):
                 return {"problems": await self.list_proposal_problems(proposal, brief)}
             if question.lookup is LookupKind.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
-            if question.lookup == "named_items":
+            if question.lookup is LookupKind.NAMED_ITEMS:
                 return [*(await self._fetch_named_items(brief, int(question.argument))).values()]
             self._lookup_count += 1
             if self._lookup_count > MAX_LOOKUPS:

@@ -181,3 +181,17 @@ def test_proposal_is_kept_when_the_budget_runs_out_before_the_critic(asking: Cre
 
     assert finished.proposal is not None
     assert str(finished.trouble).startswith("critic: the budget of calls")
+
+
+@pytest.mark.long
+def test_planner_and_critic_get_the_items_that_the_plan_names(asking: CrewHarness, provider: Provider) -> None:
+    bot = Bot()
+
+    async def ask(question):
+        is_for_items = question.lookup is LookupKind.NAMED_ITEMS
+        return '[{"merge_commit":"abc1234"}]' if is_for_items else await bot.ask(question)
+
+    provider.behaviour = reply_in_order([GOOD, FINE])
+    asking.run(replace(bot.job(), brief=replace(BRIEF, title="Revert api#5", reads_code=True), ask=ask))
+
+    assert ["abc1234" in join_message_contents(messages) for messages in provider.asked] == [True, True]
