@@ -121,3 +121,5 @@ Only ``AGENT_FAILED`` counts against the attempts of the day.
 """
 INTERRUPTIONS = frozenset({AgentAttemptEnding.STOPPED, AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED})
 """The endings in which the work was interrupted. They do not count against the issue's attempts."""
+REMARK_REASONS = frozenset({"changes-requested", "repair-requested"})
+"""The reasons for a repair that are somebody's words, and that an agent's words can therefore settle."""

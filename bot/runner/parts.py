@@ -7,7 +7,7 @@ from typing import Literal
 
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import RunnerJob
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -21,7 +21,6 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner.prompts.task import AttemptSituation, render_prompt
-from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.system.clock import wall_clock
 from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, Language, RepoName

@@ -13,7 +13,7 @@ from bot.features.checks.issue_review import read_text
 from bot.features.runs.repair_triggers import build_request_trigger, list_repair_triggers
 from bot.features.runs.verdicts.rule import VerdictCause
 from bot.frozen import replace
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
 from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
@@ -23,7 +23,6 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.feature_tables.repairs import (
-    REMARK_REASONS,
     find_issue_for_repair,
     list_open_repair_requests,
     list_repair_causes,

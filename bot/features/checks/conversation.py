@@ -15,10 +15,10 @@ from bot.features.merging.comments.rule import ThreadKind
 from bot.features.merging.comments.sending import format_sending_command
 from bot.features.merging.comments.threads import is_waiting_for_answer, list_threads
 from bot.orchestrator.say.audience import Audience
+from bot.record.clients import REMARK_REASONS
 from bot.record.comment import build_comment_anchor
 from bot.record.text import read_span
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
 from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.images import list_image_addresses

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs import arguments as runs
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import SUMMARY_END_MARKER
@@ -24,7 +24,6 @@ from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
 from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
-from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 

@@ -46,10 +46,6 @@ class RepairReason(StrEnum):
     """What the pull request was built on has changed: another one, a library or its base. Its tests must run again."""
 
 
-REMARK_REASONS = frozenset({RepairReason.CHANGES, RepairReason.ASKED})
-"""The reasons that are somebody's words, and that words can therefore settle."""
-
-
 class RepairCause(NamedTuple):
     """One reason why a pull request needs repair."""
 

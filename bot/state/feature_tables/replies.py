@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS, REMARK_REASONS
+from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS
 from bot.state.model import State
 from bot.vocabulary import IssueId
 

@@ -9,8 +9,8 @@ from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import shop
 from bot.lab.sandbox.stories.ecosystem import SeedUser
+from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import REMARK_REASONS
 from bot.vocabulary import Permission
 from tests.choice import mark_long_except
 from tests.runner.machine import open_machine

@@ -10,12 +10,13 @@ from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.action import Action, Reply
+from bot.record.clients import REMARK_REASONS
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
 from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, ClaimStage
-from bot.state.feature_tables.repairs import REMARK_REASONS, Request, get_repair_state
+from bot.state.feature_tables.repairs import Request, get_repair_state
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.text.templates import MessageTemplates

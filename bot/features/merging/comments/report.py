@@ -14,8 +14,9 @@ from bot.features.merging.remote_repository import find_remote_repository
 from bot.frozen import dataclass
 from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
+from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
-from bot.state.feature_tables.repairs import REMARK_REASONS, list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses

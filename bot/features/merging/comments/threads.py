@@ -5,12 +5,11 @@ from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.selection import find_open_pulls, find_parts
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.comment_receipts import list_handed_versions, map_delivered_versions
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repairs import (
-    REMARK_REASONS,
     find_issue_for_repair,
     get_repair_state,
     list_open_repair_requests,
