@@ -211,6 +211,7 @@ def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     assert "shop-api" in steps
     assert "Moved pins" not in steps
 
+    night.finish(acts.MergePull, API)
     night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.settle()
     app = parse_issue_name(night.pulls[WEB])

@@ -13,9 +13,9 @@ from bot.record.merge_tests import find_pattern
 from bot.runner.agents.launch import list_secret_values
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.trial import TRIAL_FILE_NAME
+from bot.runner.fallbacks import FallbackRequests
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
-from bot.runner.profiles.fallbacks import FallbackRequests
 from bot.runner.profiles.recorded import load_recorded_profile
 from bot.vocabulary import RepoName
 from tests.runner.machine import open_machine

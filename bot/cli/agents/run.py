@@ -35,10 +35,10 @@ from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
 from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
+from bot.runner.fallbacks import add_fallbacks
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
-from bot.runner.profiles.fallbacks import add_fallbacks
 from bot.runner.slots import AgentRunner
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join

@@ -1,5 +1,6 @@
 """Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
+from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.runs.fault_backoff import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
@@ -241,6 +242,19 @@ def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
         return run
     pull = None if run.need is InterventionReason.REJECTED else run.pull
     return replace(run, used=Usage(), used_by_others=(), need=None, pull=pull)
+
+
+def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant) -> Run:
+    """Return the agent run of ``item`` as a new attempt finds it.
+
+    Before a repair of ``pull``, the earlier repairs that succeeded are taken out of the run's count of
+    repairs.
+    """
+    run = get_run_for_next_attempt(item, state, now)
+    if pull is None:
+        return run
+    turns = count_failed_repairs(pull, state).turns
+    return run.recount_turns(turns) if turns < run.used.turns else run
 
 
 def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:

@@ -11,7 +11,6 @@ from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs import replies
 from bot.features.claims.repairs import rules as repairs
-from bot.features.claims.repairs.counting import count_failed_repairs
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.second_run import doubt_failures
 from bot.features.claims.repairs.tracking import record_pull_maker
@@ -32,7 +31,7 @@ from bot.features.runs.facts import (
     RunHeld,
     StartCalled,
     apply_attempt_end,
-    get_run_for_next_attempt,
+    prepare_run,
 )
 from bot.features.runs.joint_facts import TogetherCalled
 from bot.features.runs.limits import build_budget
@@ -182,19 +181,6 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     return Decision(
         (*(_adapt_repair_fact_to_runner(fact, run, state) for fact in claim_facts), begun, *membership_facts)
     )
-
-
-def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant) -> Run:
-    """Return the agent run of ``item`` as a new attempt finds it.
-
-    Before a repair of ``pull``, the earlier repairs that succeeded are taken out of the run's count of
-    repairs.
-    """
-    run = get_run_for_next_attempt(item, state, now)
-    if pull is None:
-        return run
-    turns = count_failed_repairs(pull, state).turns
-    return run.recount_turns(turns) if turns < run.used.turns else run
 
 
 def _adapt_repair_fact_to_runner(fact: Fact, run: Run, state: State) -> Fact:

@@ -20,12 +20,12 @@ from bot.features.claims.tools.repairs import find_repairable_pull
 from bot.features.claims.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import is_runner_branch
-from bot.features.runs.facts import BeatCalled, StartCalled
+from bot.features.runs.facts import BeatCalled, StartCalled, prepare_run
 from bot.features.runs.fallbacks import has_free_slot
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
-from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim, prepare_run
+from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim
 from bot.features.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted

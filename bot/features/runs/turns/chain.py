@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from bot.features.claims.repairs.rules import may_take_repair
+from bot.features.runs.facts import prepare_run
 from bot.features.runs.fallbacks import can_run_soon, choose_profile
-from bot.features.runs.rules import prepare_run
 from bot.features.runs.turns.live_facts import Runner
 from bot.features.runs.turns.start import StartChecker
 from bot.state.feature_tables.attempts import AGENT_RUNS
