@@ -42,6 +42,13 @@ async def read_change(git: Git, workspace: Workspace, commit: str, *, is_joint: 
     return ReviewedChange(commit, start, cut_diff(diff, f"`git diff {start} HEAD` has it."))
 
 
+async def copy_without_message(git: Git, commit: str) -> str:
+    """Return a commit like ``commit`` without its author's subject, which could sway a reviewer."""
+    parents = (word for parent in (await git("rev-parse", f"{commit}^@")).split() for word in ("-p", parent))
+    git = git.with_settings({"user.name": "ecos", "user.email": "ecos@localhost"})
+    return (await git("commit-tree", "--no-gpg-sign", *parents, "-m", "Work to review", f"{commit}^{{tree}}")).strip()
+
+
 def cut_diff(diff: str, advice: str) -> str:
     """Return ``diff`` within its limit. ``advice`` tells the reviewer where the rest is."""
     if len(diff) <= MAX_DIFF_CHARS:

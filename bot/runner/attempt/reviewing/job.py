@@ -11,7 +11,7 @@ from bot.runner.agents.launch import LaunchJob, list_secret_values
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
-from bot.runner.attempt.reviewing.change import ReviewedChange, count_lines, read_change
+from bot.runner.attempt.reviewing.change import ReviewedChange, copy_without_message, count_lines, read_change
 from bot.runner.attempt.reviewing.prompt import DIFF_FILE, ReviewMaterial, render_review_prompt
 from bot.runner.attempt.work_tests import PassedWork
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -60,7 +60,8 @@ class ReviewJob:
         surroundings = self.passed.surroundings
         change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
         base = BaseCommit(self.job.repository, workspace.remote, workspace.base, workspace.base_commit)
-        target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, self.commit, base)
+        copy = await copy_without_message(self._git, self.commit)
+        target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, copy, base)
         files = self.parts.folder.get_issue_files(self.job.item)
         tester = CommitTester(self.parts, files, files.log)
         async with tester.check_out(target, surroundings) as (checkout, set_up_job):
