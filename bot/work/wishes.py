@@ -43,11 +43,6 @@ def takes_wishes(plan: IssueId, state: State) -> bool:
     )
 
 
-def has_choice_of_issues(plan: IssueId, state: State) -> bool:
-    """Return whether it takes a planner to tell which issue of ``plan`` a wish is for."""
-    return len(list_open_issues(plan, state)) > 1
-
-
 def find_pull_for_wish(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that has the work of ``item``, or is ``item``, if an agent can repair it."""
     member = JOINT_RUN_MEMBERS.of(state).get(item)

@@ -185,13 +185,13 @@ def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_i
     assert [len(texts) for _, texts in world.do_jobs()] == [5, 5]
 
 
-def test_plan_of_one_issue_starts_no_planner_and_a_wish_needs_words():
+def test_plan_of_one_issue_asks_the_planner_too_and_a_wish_needs_words():
     world = WishHarness((), done=1)
 
     assert "This is a plan" in world.tell("/ecos repair")
-    world.wish()
+    world.wish(answer(world.issue))
 
-    assert (world.briefs, world.do_jobs()) == ([], [(world.issue, [WISH])])
+    assert (len(world.briefs), world.do_jobs()) == (1, [(world.issue, [WISH])])
 
 
 def test_wish_reaches_only_the_repositories_in_which_its_maker_may_triage():

@@ -21,7 +21,7 @@ from bot.state.feature_tables.repairs import list_open_repair_requests, takes_re
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission
-from bot.work.wishes import has_choice_of_issues, takes_wishes
+from bot.work.wishes import takes_wishes
 
 COMMENTS_TIMEOUT_SECONDS = 5.0
 SHORT_COMMENTS_TIMEOUT_SECONDS = 0.2
@@ -68,9 +68,7 @@ async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pull
 
 def is_for_planner(plan: IssueId, parts: BotParts) -> bool:
     """Return whether a remark on the whole ``plan`` goes to the planner, and not to each of its pull requests."""
-    return (
-        has_planner(parts.calls.ports) and takes_wishes(plan, parts.state) and has_choice_of_issues(plan, parts.state)
-    )
+    return has_planner(parts.calls.ports) and takes_wishes(plan, parts.state)
 
 
 def describe_unsent(unsent: UnsentRemarks) -> Remarking:

@@ -14,7 +14,7 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.feature_tables.wishes import Wish, WishStage
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, RepoId
-from bot.work.wishes import find_pull_for_wish, has_choice_of_issues, list_open_issues
+from bot.work.wishes import find_pull_for_wish, list_open_issues
 
 
 def is_planner_busy(plan: IssueId, state: State) -> bool:
@@ -38,8 +38,6 @@ def list_default_recipients(plan: IssueId, wish: Wish, state: State) -> list[Iss
     if wish.wants_issues or not has_state(plan, ItemState.OPEN, state):
         return []
     issues = list_open_issues(plan, state)
-    if not has_choice_of_issues(plan, state):
-        return issues
     return sorted({find_pull_for_wish(issue, state) or issue for issue in issues})
 
 

@@ -16,7 +16,6 @@ from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.wishes import WISHES, Wish, WishStage, list_wishes, may_grow_by_wish
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Permission, RepoId
-from bot.work.wishes import has_choice_of_issues
 
 
 async def fetch_permitted_repos(wish: Wish, items: Iterable[IssueId], roles: TextTrustChecker) -> set[RepoId]:
@@ -64,7 +63,7 @@ class WishWatcher(FeatureWorker):
         state = self._context.state
         if self._is_obsolete(plan, wish):
             return WishAdvanced(plan, wish, None)
-        if wish.stage is WishStage.WAITING and self._is_for_planner(plan, wish):
+        if wish.stage is WishStage.WAITING and has_planner(self._context) and has_state(plan, ItemState.OPEN, state):
             if steps.is_planner_busy(plan, state):
                 return WishAdvanced(plan, wish, wish)
             request = steps.choose_run_request(plan, wish, state)
@@ -82,12 +81,6 @@ class WishWatcher(FeatureWorker):
             return wish.stage not in (WishStage.PLANNING, WishStage.PROPOSED)
         later = (other for other in list_wishes(plan, context.state) if other.at > wish.at)
         return wish.is_unanswered and any(read_span(other.words, context.words) == words for other in later)
-
-    def _is_for_planner(self, plan: IssueId, wish: Wish) -> bool:
-        state = self._context.state
-        if not (has_planner(self._context) and has_state(plan, ItemState.OPEN, state)):
-            return False
-        return wish.wants_issues or has_choice_of_issues(plan, state)
 
     async def _route_without_planner(self, plan: IssueId, wish: Wish) -> WishAdvanced:
         context = self._context
