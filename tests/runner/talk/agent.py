@@ -21,6 +21,7 @@ def send_update(**fields):
 def wait_for_order(prompt):
     name = Path(sys.argv[1]) / f"{time.time_ns()}-{os.getpid()}"
     start = {"issue": os.environ["ECOS_ITEM"], "claim": int(os.environ["ECOS_CLAIM"]), "prompt": prompt}
+    start["finds_failing_tests"] = Path("red").exists()
     name.write_text(json.dumps(start), "utf-8")
     name.rename(name.with_suffix(".start"))
     while not name.with_suffix(".order").exists():

@@ -55,6 +55,7 @@ class Start:
     issue: str
     claim: int
     prompt: str
+    finds_failing_tests: bool
     deed: str
     script: str
     word: str

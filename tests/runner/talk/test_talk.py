@@ -68,10 +68,11 @@ def check_starts(day):
             assert (attempt.ending == "looped") == (start.deed == "loop")
             remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
             assert remarks or not attempt.repairs, f"Nobody has asked for the repair that ended with {start.word}."
+            deed = "break tests" if start.finds_failing_tests and start.deed == "reply" else start.deed
             for remark in set(remarks):
-                deeds_by_remark.setdefault(remark, []).append(start.deed)
+                deeds_by_remark.setdefault(remark, []).append(deed)
     for deeds in deeds_by_remark.values():
-        assert len(deeds) == 1 or not MISHAPS.isdisjoint(deeds[:-1]), f"One remark has cost these starts: {deeds}"
+        assert MISHAPS.issuperset(deeds[:-1]), f"One remark has cost these starts: {deeds}"
     assert len(deeds_by_remark) <= day.request_count, "The words of an agent or an outsider have become a remark."
 
 
