@@ -30,6 +30,12 @@ LOOPS: dict[str, Round] = {
     "notes in between": lambda n: [run("ls"), ToolCall("TodoWrite", {"todos": [n]}, "")],
     "refused wait": lambda n: [run("sleep 5", "Permission denied", has_failed=True)],
     "unknown task": lambda n: [ToolCall("BashOutput", {"bash_id": "1"}, "no such task", has_failed=True)],
+    "slow tests": lambda n: [run("pytest", "plugins: timeout-2.1\n1 failed, 8 passed", seconds=40)],
+    "slow failure": lambda n: [run("make", has_failed=True, seconds=40)],
+    "French durations": lambda n: [run("dotnet test", f"Durée totale : 1,{n} Secondes")],
+    "stopped service": lambda n: [run("docker ps", "Docker is not running.")],
+    "call of PowerShell": lambda n: [run("& './a.exe'; cat a.log"), run("ls")],
+    "starting again": lambda n: [run("npm start &"), run("curl localhost")],
     "words of waiting": lambda n: [run("grep sleep wait.py && tail a.log")],
 }
 WORK: dict[str, Round] = {
@@ -38,6 +44,11 @@ WORK: dict[str, Round] = {
     "long call": lambda n: [run("make", seconds=40)],
     "background task": lambda n: [ToolCall("BashOutput", {"bash_id": "1"}, "")],
     "its log": lambda n: [run("tail build.log" if n else "make > build.log 2>&1 &")],
+    "its product": lambda n: [run("ls dist" if n else "make &", has_failed=bool(n))],
+    "container": lambda n: [run("curl localhost" if n else "docker compose up -d")],
+    "long wait": lambda n: [run("./await-build", "Error: timed out", has_failed=True, seconds=120)],
+    "checks": lambda n: [run("gh pr checks", "build\tpending\t0")],
+    "its French state": lambda n: [run("./status", "Compilation en cours...")],
     "its state": lambda n: [run("./status", "Build still running...")],
     "progress": lambda n: [run("./status", f"{n} of 90")],
     "edit and test": lambda n: [ToolCall("edit", {"new": n}, "done"), run("pytest")],
@@ -60,6 +71,10 @@ def test_calls_that_bring_nothing_new_are_a_loop(name: str) -> None:
 @pytest.mark.parametrize("name", WORK)
 def test_waiting_and_working_are_no_loop(name: str) -> None:
     assert not is_loop(WORK[name], 60)
+
+
+def test_task_in_the_background_excuses_other_calls_only_for_a_while() -> None:
+    assert is_loop(lambda n: [run("cat a" if n else "npm start &", ended_at=n * 10)], 45)
 
 
 def acp(**fields: Any) -> dict[str, Any]:
@@ -100,11 +115,21 @@ def test_call_is_put_together_from_its_events(agent: str) -> None:
 @pytest.mark.anyio
 @pytest.mark.parametrize(
     ("path", "content", "is_stopped"),
-    [("src/a.py", "{}", False), ("src/a.py", "same", True), (".pytest_cache/a", "{}", True), ("log/a.log", "{}", True)],
+    [
+        ("src/a.py", "{}", False),
+        ("src/a.py", "same", True),
+        (".pytest_cache/a", "{}", True),
+        ("log/a.log", "{}", True),
+        ("src/junit.xml", "{}", True),
+        ("out/a", "{}", True),
+        ("src/a.db", "{}", True),
+        ("src/seed.db", "{}", False),
+    ],
 )
 async def test_only_new_content_of_the_work_excuses_equal_calls(
     tmp_path: Path, path: str, content: str, *, is_stopped: bool
 ) -> None:
+    (tmp_path / ".gitignore").write_bytes(b"/out/\r\n*.db\r\n!seed.db\r\n")
     watch = LoopWatch(tmp_path)
     (tmp_path / path).parent.mkdir()
     for number in range(13):

@@ -50,6 +50,7 @@ class ToolCallReader:
                     result=known.result,
                     has_failed=has_failed,
                     seconds=now - started_at,
+                    ended_at=now,
                     title=str(known.title or ""),
                     caller=str(known.caller or ""),
                 )

@@ -1,6 +1,7 @@
 """Decides whether tool calls are a loop: a run of calls that bring nothing new, wait for nothing and change no file."""
 
 import hashlib
+import math
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -11,7 +12,11 @@ MIN_REPEATS = 10
 MIN_ROUNDS = 4
 """How often one call must be among them. An agent that has lost its context reads many files again, but only once."""
 LONG_CALL_SECONDS = 10
-"""A call that takes this long has waited for something."""
+"""A call that takes this long has waited for something, unless it has come to an outcome, as a test suite does."""
+POLLING_SECONDS = 300
+"""For this long after the start of a background task, any call may be a look at whether it has finished."""
+_OUTCOME = re.compile(r"\b(?:fail|passed|erreur|éch(?:ec|ou)|réussi)|(?:error|exception)s?\b", re.IGNORECASE)
+_TIMEOUT = re.compile(r"timed out|exceed\w+ timeout", re.IGNORECASE)
 _IDLE_KEYS = re.compile(
     r"description|explanation|justification|reason|thought|timeout(?:_?ms)?|(?:toolCall|terminal)Id"
     r"|duration\w*|\w*executionTime\w*",
@@ -19,7 +24,7 @@ _IDLE_KEYS = re.compile(
 )
 """The fields that may differ between two calls that do and get the same."""
 _NOISE = re.compile(
-    r"""\b\d{1,12}(?:[.,]\d+)?\ ?(?:[nµum]?s|secs?|(?:milli)?seconds?|min|minutes?|m[\d.]+s)\b
+    r"""\b\d{1,12}(?:[.,]\d+)?\ ?(?:[nµum]?s|secs?|(?:milli)?seconde?s?|min|minutes?|m[\d.]+s)\b
       | \d\d?:\d\d:\d\d(?:[.,]\d+)? | \b\d{10,}(?:\.\d+)?
       | (?:\b|_)(?:p?id|process|pgid|port|seed|request|duration(?:_ms)?|elapsed|time)\W{1,4}[a-z_-]{0,20}\d[\w.-]*
       | \b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12} | \b0x[\da-f]+ | (?:\b|_)[\da-f]{7,}\b
@@ -29,7 +34,7 @@ _NOISE = re.compile(
 """Durations, times and ids. Other numbers stay, since they may show progress."""
 _WAITING_COMMAND = re.compile(
     r"\bsleep[ (]+(?:-\w+ )?(?:\$|[0.]*[1-9])|\btimeout /t|(?:^|[;&] *)wait\b"
-    r"|\b(?:run watch|Wait-(?:Job|Process))\b",
+    r"|\b(?:run watch|gh run (?:view|list)|gh pr checks|Wait-(?:Job|Process))\b",
     re.IGNORECASE,
 )
 _POLLING_TOOL = re.compile(
@@ -40,11 +45,14 @@ _POLLING_TOOL = re.compile(
 """The name of a tool that waits or asks about a background task, or of such a tool's argument."""
 _UNFINISHED_STATE = re.compile(
     r"(?:\bstill |\b(?:status|state)\W{1,4}|\A(?:\w+:? ){0,3})"
-    r"(?:running|building|pending|queued|in[ _]progress)\b(?! \w)",
+    r"(?<!not )(?:running|building|pending|queued|in[ _]progress|en cours|en attente)\b(?! \w)",
     re.IGNORECASE,
 )
 _MAX_STATE_CHARS = 500
-_BACKGROUND_COMMAND = re.compile(r"(?<![&>|])&(?:[\s\"')]|$)|\b(?:nohup|Start-Job|Start-Process)\b")
+_BACKGROUND_COMMAND = re.compile(
+    r"[^\s&>|;({=] *&(?:[\s\"')]|$)|\b(?:nohup|Start-Job|Start-Process|start /[bB])\b|\bdocker\b.* (?:-d|--detach)\b"
+)
+"""A ``&`` before a command is PowerShell's way to call it."""
 _LOOK_AT_TASK = re.compile(r"\b(?:tail|ps|pgrep|jobs|kill -0|tasklist|Get-Job|Get-Process)\b|\.(?:log|out|output)\b")
 _REFUSAL = re.compile(r"denied|rejected|blocked|not allowed|permission", re.IGNORECASE)
 _TALKING_TOOL = re.compile(r"think|todo_?write|write_todos", re.IGNORECASE)
@@ -59,6 +67,7 @@ class ToolCall:
     result: object
     has_failed: bool = False
     seconds: float = 0
+    ended_at: float = 0
     title: str = ""
     caller: str = ""
     """The subagent that made the call. Several of them may well read the same files."""
@@ -79,7 +88,8 @@ class LoopRule:
     def __init__(self) -> None:
         self._seen = set[bytes]()
         self._repeats = Counter[bytes]()
-        self._has_background_task = False
+        self._task_started_at: float | None = None
+        self._seen_at_task_start = 0
 
     @property
     def has_repeats(self) -> bool:
@@ -100,11 +110,15 @@ class LoopRule:
         elif not (_TALKING_TOOL.fullmatch(call.tool) or "todos" in call.arguments):
             self._repeats.clear()
         self._seen.add(key)
-        self._has_background_task |= _starts_background_task(call)
+        if _starts_background_task(call):  # To start a task again, with no new call since, is no waiting.
+            is_restart = self._seen_at_task_start == len(self._seen)
+            self._task_started_at = -math.inf if is_restart else call.ended_at
+            self._seen_at_task_start = len(self._seen)
         return self._repeats.total() >= MIN_REPEATS and self._repeats[key] >= MIN_ROUNDS
 
     def _is_waiting(self, call: ToolCall, result: str) -> bool:
-        if call.seconds >= LONG_CALL_SECONDS:
+        has_outcome = (call.has_failed or _OUTCOME.search(result)) and not _TIMEOUT.search(result)
+        if call.seconds >= LONG_CALL_SECONDS and not has_outcome:
             return True
         if call.has_failed and _REFUSAL.search(result):
             return False
@@ -112,9 +126,14 @@ class LoopRule:
             return True
         if len(result) <= _MAX_STATE_CHARS and _UNFINISHED_STATE.search(result):
             return True
-        if self._has_background_task and _LOOK_AT_TASK.search(call.name):
+        if self._may_look_at_task(call):
             return True
         return not call.has_failed and any(map(_POLLING_TOOL.fullmatch, (call.tool, call.title, *call.arguments)))
+
+    def _may_look_at_task(self, call: ToolCall) -> bool:
+        if self._task_started_at is None or _starts_background_task(call):
+            return False
+        return call.ended_at - self._task_started_at < POLLING_SECONDS or bool(_LOOK_AT_TASK.search(call.name))
 
 
 def _starts_background_task(call: ToolCall) -> bool:

@@ -6,17 +6,16 @@ import time
 import zlib
 from collections.abc import Iterator
 from contextlib import suppress
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 from bot.runner.agents.loops.calls import ToolCallReader
 from bot.runner.agents.loops.rule import LoopRule, ToolCall
 from bot.runner.agents.output import parse_json_event
-from bot.runner.git.litter import find_litter
+from bot.runner.git.unpublished.ignored import is_written_by_tool
 
 _MAX_READ_BYTES = 1_000_000
 _CLOCK_MARGIN_SECONDS = 2
-_OUTPUT_FOLDERS = (".git", "target", "obj", "coverage", "test-results")
-"""Folders in which a failing command may write something else each time."""
 _CALLS_UNDER_WAY = 3
 _SECONDS_TO_OBEY = 0.5
 
@@ -59,12 +58,34 @@ class LoopWatch:
 
     def _list_file_states(self) -> Iterator[tuple[str, int]]:
         """Yield each file with a number that changes with it. Writing the same content again changes nothing."""
+        rules = _read_ignore_rules(self._workspace / ".gitignore")
         for folder, subfolders, names in os.walk(self._workspace):
-            subfolders[:] = (name for name in subfolders if not (name in _OUTPUT_FOLDERS or find_litter([f"{name}/"])))
-            for name in {name for name in names if not name.endswith(".log")}.difference(find_litter(names)):
+            prefix = f"{Path(folder).relative_to(self._workspace).as_posix()}/".removeprefix("./")
+            subfolders[:] = (name for name in subfolders if _may_be_work(f"{prefix}{name}/", rules))
+            for name in names:
                 path = Path(folder, name)
                 with suppress(OSError):  # The agent is at work.
                     status = path.lstat()
-                    is_new_and_small = status.st_mtime >= self._started_at and status.st_size <= _MAX_READ_BYTES
-                    is_read = is_new_and_small and not path.is_symlink() and path.is_file()
-                    yield str(path), zlib.crc32(path.read_bytes()) if is_read else status.st_mtime_ns
+                    if status.st_mtime < self._started_at:
+                        yield str(path), status.st_mtime_ns
+                    elif _may_be_work(prefix + name, rules):
+                        is_read = status.st_size <= _MAX_READ_BYTES and not path.is_symlink() and path.is_file()
+                        yield str(path), zlib.crc32(path.read_bytes()) if is_read else status.st_mtime_ns
+
+
+def _read_ignore_rules(file: Path) -> list[str]:
+    with suppress(OSError):
+        if file.is_file() and file.stat().st_size <= _MAX_READ_BYTES:
+            lines = map(str.strip, file.read_text("utf-8-sig", "replace").splitlines())
+            return [line for line in lines if line and not line.startswith("#")]
+    return []
+
+
+def _may_be_work(path: str, ignore_rules: list[str]) -> bool:
+    """Return whether ``path`` is neither a tool's nor ignored. Git is not asked while an agent controls ``.git``."""
+    bare_path = path.removesuffix("/")
+    for rule in reversed(ignore_rules):
+        pattern = rule.removeprefix("!").removeprefix("**/").removesuffix("/")
+        if fnmatchcase(bare_path if "/" in pattern else bare_path.rpartition("/")[2], pattern.removeprefix("/")):
+            return rule.startswith("!")
+    return not is_written_by_tool(path)

@@ -49,6 +49,11 @@ def find_changed_products(root: Path, installed: Iterable[str], since_ns: int) -
     return changed
 
 
+def is_written_by_tool(path: str) -> bool:
+    """Return whether ``path`` is named like a cache, packages or the output of a build. A folder's ends in a slash."""
+    return bool(find_litter([path]) or _OUTPUT_PATTERN.search(path) or f"/{path}".endswith("/.git/"))
+
+
 def _judge_file(root: Path, path: str, litter_path: str) -> UnpublishedReason | None:
     if is_agent_settings_file(path):
         return None if _has_no_settings(root / path) else UnpublishedReason.AGENT_SETTINGS
@@ -76,8 +81,7 @@ def _list_files(root: Path, entry: str) -> Iterator[str]:
         return
     for folder, subfolders, names in os.walk(root / entry):
         prefix = f"{Path(folder).relative_to(root).as_posix()}/"
-        is_of_tool = find_litter([prefix]) or _OUTPUT_PATTERN.search(prefix) or prefix.endswith("/.git/")
-        if is_of_tool and not _TEST_DATA_PATTERN.search(prefix):
+        if is_written_by_tool(prefix) and not _TEST_DATA_PATTERN.search(prefix):
             subfolders.clear()
         else:
             yield from (prefix + name for name in names)
