@@ -26,8 +26,8 @@ _CHANGED_TESTS_MARK = re.compile(
     r"[-+#*_`\s]*(?:changed tests?|tests? changed|tests? modifi[ée]s?)[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)", re.IGNORECASE
 )
 _NAME_LINE = re.compile(
-    r"[-+#*_` \t]*(?:(?P<subject>SUBJECT|(?i:commit subject|sujet du commit))"
-    r"|TITLE|(?i:(?:pull request|PR) title|titre de la (?:pull request|PR)))"
+    r"[-+#*_` \t]*(?:(?P<subject>SUBJECT(?!`)|(?i:commit subject|sujet du commit))"
+    r"|TITLE(?!`)|(?i:(?:pull request|PR) title|titre de la (?:pull request|PR)))"
     r"[*_`\s]*(?::(?:[*_`]+(?!\S))?|$)(?P<words>.*)"
 )
 

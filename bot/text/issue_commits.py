@@ -98,3 +98,10 @@ def _list_reverted_commits(commit: BranchCommit, earlier: Sequence[BranchCommit]
 def _list_revert_subjects(commit: BranchCommit) -> tuple[str, str]:
     """List the subjects that git gives a revert of ``commit``. Since 2.43, it "reapplies" a reverted commit."""
     return f'Revert "{commit.subject}"', f"Reapply {commit.subject.removeprefix('Revert ')}"
+
+
+def make_subject_distinct(subject: str, commits: Iterable[BranchCommit]) -> str:
+    """Number ``subject`` if one of ``commits`` has it, since only the subject tells what a rebased revert is for."""
+    taken = {commit.subject for commit in commits}
+    candidates = (subject, *(f"{subject} ({number})" for number in range(2, len(taken) + 2)))
+    return next(candidate for candidate in candidates if candidate not in taken)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.issue_commits import BranchCommit, find_issue_commits
+from bot.text.issue_commits import BranchCommit, find_issue_commits, make_subject_distinct
 
 WORK = "Index\n\nEcos-Issue: 3"
 REPAIR = "Repair: Index\n\nEcos-Issue: 3"
@@ -35,3 +35,10 @@ def revert(position, subject="No"):
 def test_issue_has_the_commits_that_no_revert_in_effect_undoes(messages, in_effect):
     commits = [BranchCommit(str(position) * 40, text) for position, text in enumerate(messages)]
     assert "".join(sha[0] for sha in find_issue_commits(commits).get(3, ())) == in_effect
+
+
+def test_rebased_revert_finds_its_issue_although_agents_chose_one_subject():
+    commits = []
+    for issue in (1, 2, 3):
+        commits.append(BranchCommit(str(issue), f"{make_subject_distinct('Round', commits)}\n\nEcos-Issue: {issue}"))
+    assert [*find_issue_commits([*commits, BranchCommit("4", revert(9, 'Revert "Round"'))])] == [2, 3]

@@ -24,7 +24,7 @@ from bot.runner.git.check import PathProblem, PublishRules, check_changes, descr
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.intent import WorkIntent
-from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues
+from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues, read_branch_commits
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.push_errors import (
@@ -47,6 +47,7 @@ from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
+from bot.text.issue_commits import make_subject_distinct
 from bot.toolchains.toolchain import LINKS_FOLDER
 
 Refs = Mapping[str, str]
@@ -682,6 +683,9 @@ class Workspace:
         record = self._record
         parents = record.parents
         if self._joint_branch:
+            if record.pushed and (record.intent.subject or record.intent.title):
+                commits = await read_branch_commits(self._clone.git, record.pushed, record.base)
+                message = make_subject_distinct(message, commits)
             revert_message = await reverting.describe_revert(self._clone.git, record)
             # With this issue's trailer, dropping it too would bring the reverted work back.
             message = revert_message or add_issue_trailer(

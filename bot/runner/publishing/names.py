@@ -37,6 +37,13 @@ _UNWANTED_PATTERN = re.compile(
 )
 _LEFTOVER_PATTERN = re.compile(r"[(\[][ ,]*\0[\0 ,]*[)\]]| ?\0(?=[:,])|[ ,;:–—-]*\0[\0 .,;]*$|\0")
 """Matches the place of removed words, which has a NUL, with the brackets and commas that belonged to them."""
+_NO_NAME_PATTERN = re.compile(
+    r"[a-zà-ÿ]+[:.]?|\([^()]*\)|(?:n/a|none|unchanged|not (?:needed|applicable)|same as before|sans objet"
+    r"|no (?:\w+ )?change[sd]?(?: needed| required| made)?|(?:aucune?|pas de) (?:changement|modification)s?)"
+    r"(?: ?[(.,;–—-].*)?",
+    re.IGNORECASE,
+)
+"""Matches a single word, and what a model writes into a line that it should have left out."""
 _TITLE_MARK_PREFIX = hash_text("title")
 _TITLE_MARK_PATTERN = re.compile(f"^{render_agent_mark(f'{_TITLE_MARK_PREFIX}[0-9a-f]+')}", re.MULTILINE)
 _TITLE_REQUEST_PATTERN = re.compile(
@@ -52,7 +59,7 @@ def clean_name(words: str) -> str:
         line = shorter.removeprefix(": ")
     if len(line) > MAX_NAME_LENGTH:
         line = line[:MAX_NAME_LENGTH].rsplit(" ", 1)[0]
-    says_something = re.search(r"\w", line) and not re.fullmatch(r"[A-Za-z]+:?", line)
+    says_something = re.search(r"\w", line) and not _NO_NAME_PATTERN.fullmatch(line)
     return disarm_text(line) if says_something else ""
 
 

@@ -35,6 +35,8 @@ from tests.runner.test_delivery import JOB
         ("Round totals\n\nCo-authored-by: Ann <a@example.com>", "Round totals"),
         ("Round\x1b\0 totals", "Round totals"),
         ("/ecos merge", "／ecos merge"),
+        *((words, "") for words in ("N/A", "(unchanged)", "None (no files changed)", "No change needed.", "inchangé")),
+        ("None of the totals is rounded", "None of the totals is rounded"),
         ("修正合计", "修正合计"),
         ("word " * 99, "word " * 19 + "word"),
         *((words, "") for words in ("Ecos-Dropped: 3", "This reverts commit abcdef0.", "Fix #3", "Closes GH-3", "...")),
@@ -98,3 +100,8 @@ def test_description_begins_with_what_changed():
 def test_folder_of_a_workspace_fits_windows_and_its_siblings(monkeypatch, name, folder):
     monkeypatch.setattr(work_folder, "sys", SimpleNamespace(platform="win32"))
     assert work_folder.name_working_tree(name, ["web"]) == folder
+
+
+def test_constant_that_a_summary_describes_is_no_name():
+    summary = "- `TITLE`: the heading of the page\n- `SUBJECT`: that of the mail"
+    assert split_off_names(summary) == ("", "", summary)
