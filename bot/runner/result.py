@@ -5,6 +5,7 @@ from typing import NamedTuple
 from bot.features.runs.arguments import PushedWork
 from bot.features.runs.pin_arguments import FailedCommand, PassedTests
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import UnpublishedChange
 from bot.runner.git.fresh_checkout import BaseCommit
 
 
@@ -38,3 +39,5 @@ class AttemptResult(NamedTuple):
     """All that the failed test commands wrote. The next agent gets it as a file."""
     reply: str = ""
     """What the agent answered to remarks, if it changed nothing for them."""
+    unpublished: tuple[UnpublishedChange, ...] | None = None
+    """What the issue's work lacks after a reply that came with no push."""

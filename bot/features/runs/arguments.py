@@ -12,7 +12,7 @@ from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
 from bot.features.runs.pin_arguments import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import CommitProof
+from bot.record.proof import CommitProof, UnpublishedChange
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
@@ -297,7 +297,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     takes_transcript: bool = False
     """Whether the bot has ``runs.append_transcript``, and accepts ``PushedWork.sources``."""
     takes_replies: bool = False
-    """Whether the bot accepts ``End.reply``, and the endings ``replied`` and ``looped``."""
+    """Whether the bot accepts ``End.reply``, ``End.unpublished``, and the endings ``replied`` and ``looped``."""
     judged_commits: tuple[JudgedCommit, ...] = ()
     """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
@@ -445,6 +445,8 @@ class End(Arguments, frozen=True, omit_defaults=True):
     failed_command: FailedCommand | None = None
     reply: Annotated[str, Meta(max_length=MAX_SUMMARY_CHARS)] = ""
     """What the agent answered to remarks, if it changed nothing for them. Secrets are masked in it."""
+    unpublished: tuple[UnpublishedChange, ...] | None = None
+    """What the issue's work lacks after a reply that came with no push."""
 
 
 class ListSiblings(Arguments, frozen=True):

@@ -108,6 +108,8 @@ class EndCalled(FeatureInbound):
     set_up_fault: SetUpFault | None = None
     reply: TextId | None = None
     """What the agent answered to remarks, if it changed nothing for them."""
+    amended_proof: TextId | None = None
+    """The proof of the issue's last commit, with the changes that this attempt has left unpublished."""
 
 
 @kind("base-called")

@@ -11,7 +11,7 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
 @kind("together-called")
@@ -67,6 +67,14 @@ class WorkDelivered(Fact):
     delivery: Delivery
 
 
+@kind("proof-amended")
+class ProofAmended(Fact):
+    """The last commit for ``item`` gets a new proof, since the list of what it lacks has changed."""
+
+    item: IssueId
+    proof: TextId
+
+
 @kind("work-restored")
 class WorkRestored(Fact):
     """The work on the issue ``item`` is in ``pull`` again."""
@@ -116,12 +124,18 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
         BRANCH_READINGS.put(branch, fact.delivery.pull, unread, index)
 
 
+def _fold_proof_amended(branch: State, fact: ProofAmended, index: Index, now: Instant) -> None:
+    if rows := RUNNER_DELIVERIES.of(branch).get(fact.item):
+        RUNNER_DELIVERIES.put(branch, fact.item, (*rows[:-1], replace(rows[-1], proof=fact.proof)), index)
+
+
 FOLDS = (
     FactFold(TogetherChosen, _fold_together_chosen),
     FactFold(MemberBegun, _fold_member_begun),
     FactFold(MemberChanged, _fold_member_changed),
     FactFold(MemberLeft, _fold_member_left),
     FactFold(WorkDelivered, _fold_work_delivered),
+    FactFold(ProofAmended, _fold_proof_amended),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(TogetherCalled, lambda call, log: f"{call.by.login} chose how {log.format_item(call.item)} runs"),
@@ -134,5 +148,6 @@ LOG_DESCRIPTIONS = (
     ),
     LogDescription(MemberChanged, lambda fact, log: f"{log.format_item(fact.item)} has its place in a joint run"),
     LogDescription(MemberLeft, lambda fact, log: f"{log.format_item(fact.item)} left its joint run"),
+    LogDescription(ProofAmended, lambda fact, log: f"a runner listed what {log.format_item(fact.item)} lacks"),
     LogDescription(WorkDelivered, lambda fact, log: f"a runner pushed a commit for {log.format_item(fact.item)}"),
 )

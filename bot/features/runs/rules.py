@@ -33,7 +33,7 @@ from bot.features.runs.facts import (
     apply_attempt_end,
     prepare_run,
 )
-from bot.features.runs.joint_facts import TogetherCalled
+from bot.features.runs.joint_facts import ProofAmended, TogetherCalled
 from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
 from bot.features.runs.repair_triggers import list_repair_triggers
@@ -330,6 +330,8 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     claim_decision = _settle_claim(call, ended, booking, situation)
     if call.reply:
         claim_decision += replies.post_reply(item, call.profile, call.reply, state)
+    if call.amended_proof:
+        claim_decision += Decision((ProofAmended(item, call.amended_proof),))
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
     if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known

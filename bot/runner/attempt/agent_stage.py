@@ -1,11 +1,15 @@
 """Runs the agent of an attempt, and decides what it has left: work to judge, a reply, a question or a failure."""
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
+from bot.errors import Outage
 from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs import arguments as runs
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.proof import clean_record
 from bot.runner.agents import supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import SUMMARY_END_MARKER
@@ -14,7 +18,7 @@ from bot.runner.attempt.intent import apply_lone_title, record_summary, record_t
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.agent_errors import may_be_outage
+from bot.runner.blame.agent_errors import may_be_outage, reads_like_outage
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -104,7 +108,7 @@ class AgentStage:
         if not (changes.edited or changes.findings):
             self._claim.unpublished_work_path = ""
         is_idle = has_finished and not did_work
-        must_ask = is_idle and (self._files.read_saved_attempt().was_idle or self._is_last_attempt)
+        must_ask = is_idle and self._has_had_its_chances
         if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=must_ask):
             return fault
         if agent_exit.kind == "silent":
@@ -159,8 +163,11 @@ class AgentStage:
 
     def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
-        is_in_asked_form = self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
+        is_in_asked_form = self._is_in_asked_form(agent_exit)
         return not may_be_outage(self._summary.read_text(self._job.turn), is_in_asked_form=is_in_asked_form)
+
+    def _is_in_asked_form(self, agent_exit: supervise.ProgramEnding) -> bool:
+        return self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
 
     @property
     def _has_remarks(self) -> bool:
@@ -182,6 +189,11 @@ class AgentStage:
         did_work = self._is_answer_of_model(agent_exit)
         if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
             return fault
+        if reads_like_outage(words) and not self._is_in_asked_form(agent_exit):  # It was over before the trial.
+            result = AttemptResult(AgentAttemptEnding.NO_CHANGE, "the agent answered with an error message")
+            must_ask = self._has_had_its_chances
+            self._files.update_attempt(before="", was_idle=True)
+            return await self._give_up(workspace, result) if must_ask else result
         words = await add_unpublished_list(self._parts, self._job, workspace, words)
         reply = self._clean_words(workspace, words)
         add_to_log(self._files.log, f"--- its reply:\n{reply}")
@@ -194,7 +206,11 @@ class AgentStage:
         if workspace.merges_base:
             return await self._judge.judge_work(workspace, context, passed_before=True)
         self._claim.begin_stage("push", "ending")
-        return AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
+        result = AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
+        with suppress(Outage):  # A damaged workspace must not cost the words.
+            changes = await workspace.list_unpublished(get_earlier_unpublished(self._job))
+            result = result._replace(unpublished=clean_record(changes, partial(self._clean_words, workspace)))
+        return result
 
     async def _run_agent(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
@@ -253,6 +269,11 @@ class AgentStage:
             # It did not reach its model, and must not be charged its whole allowance.
             progress.dollars = 0
         return fault
+
+    @property
+    def _has_had_its_chances(self) -> bool:
+        """Whether an agent that changes nothing now gets no further attempt."""
+        return self._files.read_saved_attempt().was_idle or self._is_last_attempt
 
     @property
     def _is_last_attempt(self) -> bool:

@@ -148,6 +148,7 @@ class AttemptClaim:
             result.passed if self.job.takes_results else None,
             result.failed_command if self.job.takes_results else None,
             result.reply,
+            result.unpublished,
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail

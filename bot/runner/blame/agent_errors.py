@@ -20,6 +20,11 @@ _ERROR_OPENING_PATTERN = re.compile(
     r"\W*(?:[\w.]+\W+){0,3}?(?:\w*(?:error|erreur|exception)\s?:|(?:40[123]|429|5\d\d) \w)", re.IGNORECASE
 )
 """Matches the beginning of a program's error message, such as "API Error: …" or "502 Bad Gateway"."""
+_SERVICE_WORD_PATTERN = re.compile(
+    r"\bAPI|gateway|connec|connexion|network|réseau|request|fetch|server|service|provider|upstream|overloaded"
+    r"|timed? ?out|rate.?limit|\b(?:40[123]|429|5\d\d)\b",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +60,11 @@ def may_be_outage(words: str, *, is_in_asked_form: bool) -> bool:
     Only a model that has read the prompt writes the summary's file or marks, unless a script does so for it.
     """
     return not is_in_asked_form or _ERROR_OPENING_PATTERN.match(words) is not None
+
+
+def reads_like_outage(words: str) -> bool:
+    """Return whether ``words`` begin as a program's error message about a service does."""
+    return bool(_ERROR_OPENING_PATTERN.match(words) and _SERVICE_WORD_PATTERN.search(words.partition("\n")[0]))
 
 
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:

@@ -5,8 +5,10 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.repairs.replies import choose_reply_thread
 from bot.features.claims.tools import arguments as tools
+from bot.features.runs.arguments import PushedWork
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_REPAIR_TURNS
 from bot.state.feature_tables.replies import list_replies, list_standing_replies
 from tests.features.runs.joint_harness import JointHarness
@@ -126,3 +128,18 @@ def test_reply_settles_no_failed_check():
     reply(harness)
 
     assert harness.job().needs_repair == ("checks-failed",)
+
+
+def test_changes_that_a_reply_leaves_unpublished_join_the_proof_of_the_last_commit():
+    harness, pull = join_issue()
+    harness.comment_and_settle("anna", pull, "/ecos repair Sort it.")
+    work = PushedWork(commit="a" * 40, branch="b", proof=CommitProof(test_output="1 passed"))
+    number = parse_issue_name(pull).number
+    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=number, delivered=work)
+    harness.comment_and_settle("anna", pull, "/ecos repair Add the settings.")
+    changes = (UnpublishedChange("local.py", UnpublishedReason.IGNORED),)
+
+    harness.end(harness.job(), AgentAttemptEnding.REPLIED, reply="Added.", unpublished=changes)
+
+    harness.comment_and_settle("anna", pull, "/ecos repair Where are they?")
+    assert harness.job().judged_commits[-1].proof == CommitProof(test_output="1 passed", unpublished=changes)

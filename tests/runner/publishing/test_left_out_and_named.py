@@ -93,3 +93,21 @@ async def test_title_of_a_person_changes_only_when_they_ask(machine):
         assert await machine.run_once(say("PULL REQUEST TITLE: feat: add a table")) == ["replied"]
         assert lab.issue(PULL).title == title
         assert "feat: add a table" in lab.comments(PULL)[-1]
+
+
+@pytest.mark.long
+async def test_reply_that_leaves_work_unpublished_lowers_the_verdict_in_the_description(machine):
+    await machine.run_once("echo local.py > .gitignore")
+    machine.lab.comment(PULL, "/ecos repair Add the settings.")
+    assert await machine.run_once(f"echo a > local.py; {say('Added.')}") == ["replied"]
+    assert "Ignored by git: `local.py`" in machine.lab.issue(PULL).body
+
+
+@pytest.mark.long
+async def test_commits_on_the_branch_of_a_plan_have_different_subjects(machine):
+    agent = f"echo a >> a.py; {say('COMMIT SUBJECT: fix: round')}"
+    await plan_together(machine, ITEM)
+    await machine.run_once(agent)
+    machine.lab.comment(ITEM, "/ecos repair Once more.")
+    await machine.run_once(agent)
+    assert list_subjects(machine.lab, ITEM) == ["fix: round", "fix: round (2)"]

@@ -23,7 +23,10 @@ def list_questions(attempt):
     return [request.question.partition("\n")[0] for request in attempt.requests if isinstance(request, Ask)]
 
 
-@pytest.mark.parametrize("words", ["It keeps the order.", "Already done: it does.", "QUESTION: Which list?"])
+@pytest.mark.parametrize(
+    "words",
+    ["It keeps the order.", "Already done: it does.", "QUESTION: Which list?", "KeyError: a set would raise it."],
+)
 async def test_words_for_a_remark_are_a_reply_whatever_their_first_word_is(attempt, words):
     attempt.workspace.begin_at("tip")
 
@@ -81,6 +84,16 @@ async def test_outage_that_is_told_as_an_answer_is_the_fault_of_the_profile(atte
     await attempt.run("- exited Sorry, nobody is at home.", **REMARK)
 
     assert (attempt.ended.ending, attempt.ended.reply) == ("agent-failed", "")
+
+
+@pytest.mark.parametrize(("words", "ending"), [("It keeps the order.", "replied"), ("502 Bad Gateway", "asked")])
+async def test_error_of_a_gateway_that_is_back_for_the_trial_settles_no_remark(attempt, words, ending):
+    attempt.workspace.begin_at("tip")
+
+    first = await attempt.run("- exited API Error: Connection refused", **REMARK)
+    second = await attempt.run(f"- exited {words}", token=11, **REMARK)
+
+    assert (first.ending, first.reply, second.ending) == ("no-change", "", ending)
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,9 @@ from bot.api.calls import Calls
 from bot.features.runs.arguments import PushedWork, RunnerJob
 from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.features.runs.verdicts.stored import list_judged_commits, read_proof
+from bot.frozen import replace
 from bot.record.codec import encode_document
-from bot.record.proof import CommitProof, clean_proof
+from bot.record.proof import CommitProof, UnpublishedChange, clean_proof
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
@@ -48,6 +49,18 @@ def build_delivery(
         has_uncovered_folders=proof is not None and bool(proof.uncovered_folders),
     )
     return delivery, [text for text in (summary, tests, proof_text) if text]
+
+
+def build_amended_proof(
+    calls: Calls, caller: Caller, issue: IssueId, unpublished: tuple[UnpublishedChange, ...] | None
+) -> list[Text]:
+    """Return the proof of the last commit for ``issue`` with ``unpublished``, or nothing if that is no news."""
+    deliveries = RUNNER_DELIVERIES.of(caller.state).get(issue)
+    proof = read_proof(deliveries[-1], caller.get_stored_text) if deliveries else None
+    if proof is None or unpublished in (None, proof.unpublished or ()):
+        return []
+    amended = clean_proof(replace(proof, unpublished=unpublished))
+    return [calls.build_text(encode_document(amended).decode(), issue)]
 
 
 def list_commits_to_judge(job: RunnerJob, issue: IssueId, caller: Caller) -> tuple[JudgedCommit, ...]:

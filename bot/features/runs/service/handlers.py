@@ -33,7 +33,7 @@ from bot.features.runs.service.agent_callers import (
     validate_profile_name,
 )
 from bot.features.runs.service.commit_results import build_commit_result
-from bot.features.runs.service.deliveries import build_delivery
+from bot.features.runs.service.deliveries import build_amended_proof, build_delivery
 from bot.features.runs.service.interruptions import (
     explain_publishing_delay,
     find_interruption,
@@ -361,6 +361,7 @@ class RunService:
             ending = stop[0] if stop else ending
         result, result_texts = build_commit_result(self._calls, caller, item, params.passed)
         reply_texts = [self._calls.build_text(params.reply, item)] if params.reply and booking.turn else []
+        proof_texts = build_amended_proof(self._calls, caller, item, params.unpublished) if reply_texts else []
         call = EndCalled(
             item=item,
             profile=profile,
@@ -373,6 +374,7 @@ class RunService:
             given_back=_find_attempts_by_token(caller, params.give_back),
             result=result,
             reply=reply_texts[0].id if reply_texts else None,
+            amended_proof=proof_texts[0].id if proof_texts else None,
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
@@ -387,6 +389,7 @@ class RunService:
             *fault_texts,
             *result_texts,
             *reply_texts,
+            *proof_texts,
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):

@@ -1,4 +1,4 @@
-"""Finds the descriptions whose verdicts are outdated, since somebody other than a runner has changed the branch."""
+"""Finds the descriptions whose verdicts are outdated, after a person's push or an agent's reply."""
 
 from collections.abc import Iterator
 
@@ -19,6 +19,7 @@ from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.repairs import is_agent_pull, name_pull_maker
+from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import IssueId, Language
 from bot.work.pulls import list_issues_worked_on
@@ -55,7 +56,8 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
     description = view.get_stored_text(state.items[pull].body) or ""
     is_untested = has_untested_commits(pull, state.head_commits[pull], state)
     # Runners ask every few seconds, so the proofs are not read for a branch that only they have changed.
-    if not (is_untested or get_branch_reading(pull, state).unreported or _says_untested(description, language)):
+    has_news = is_untested or get_branch_reading(pull, state).unreported or list_standing_replies(pull, state)
+    if not (has_news or _says_untested(description, language)):
         return None
     outdated: dict[int, list[JudgedCommit]] = {}
     for issue in sorted(list_issues_worked_on(pull, state, with_inferred=True)):
