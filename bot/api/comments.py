@@ -27,7 +27,9 @@ MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
 _REPAIR_WITH_INSTRUCTIONS = re.compile(r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE)
 """Matches a repair command that is followed by more than the name of an item."""
-_MERGE_COMMAND = re.compile(r"^/ecos\s+merge\b(?!.*cancel)", re.IGNORECASE | re.MULTILINE)
+_REPAIR_OPENING = re.compile(
+    r"/ecos\s+repair[:,.!]*\s+(?:\S*(?:#|/pull/|/issues/)(?P<number>\d+)[:,.!]*\s+)?", re.IGNORECASE
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,14 +89,27 @@ def has_command(text: str, state: State) -> bool:
     return bool(state.app and parse_commands(text, get_thread_grammar(state, state.app, None)))
 
 
-def has_words_of_person(text: str, state: State) -> bool:
-    """Return whether a person says something in ``text`` besides commands. Who asks to merge expects no answer."""
+def has_words_of_person(text: str, state: State, repaired: IssueId | None) -> bool:
+    """Return whether a person says something in ``text`` besides commands.
+
+    In the thread ``repaired``, the words after a command to repair it count too, since ecos may have refused that.
+    """
     if not is_by_person(text):
         return False
     lines = [line for line in strip_hidden_text(text).splitlines() if line.strip()]
     if not has_command(text, state):
         return bool(lines)
-    return not (_MERGE_COMMAND.search(text) or all(has_command(line, state) for line in lines))
+    return any(not has_command(line, state) or (repaired and _instructs_repair(line, repaired)) for line in lines)
+
+
+def _instructs_repair(line: str, item: IssueId) -> bool:
+    opening = _REPAIR_WITH_INSTRUCTIONS.match(line.strip()) and _REPAIR_OPENING.match(line.strip())
+    return bool(opening and opening["number"] in (None, str(item.number)))
+
+
+def strip_repair_command(text: str) -> str:
+    opening = _REPAIR_OPENING.match(text)
+    return text[opening.end() :] if opening else text
 
 
 def get_comment_id(text: Comment | Review) -> CommentId:

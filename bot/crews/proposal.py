@@ -193,7 +193,6 @@ class SplitInstructions:
     """The keys of the issues that are unticked in the open proposal."""
     issues_at_work: tuple[IssueAtWork, ...] = ()
     """The issues that the planner may send the words to, if they are a wish for a plan at work."""
-    wants_issues: bool = False
 
 
 class LookupKind(StrEnum):

@@ -35,7 +35,6 @@ _OPTIONAL_KEYS = (
     "is_manual",
     "passages",
     "issues_at_work",
-    "wants_issues",
     *WISH_FIELDS,
 )
 """The keys that may be missing, and that a brief contains only where they have a value.

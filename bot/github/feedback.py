@@ -51,6 +51,7 @@ class LineComment(Comment):
     """The part of the diff that ends with the line on which the comment was written."""
     node_id: str = ""
     in_reply_to_id: int | None = None
+    pull_request_review_id: int | None = None
 
 
 class _NodeWithId(GitHubShape):

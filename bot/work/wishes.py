@@ -18,9 +18,9 @@ from bot.work.plan import find_contained_work
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 
 
-def list_open_issues(plan: IssueId, state: State) -> list[IssueId]:
-    """List the open issues of ``plan`` that an agent could work on, as far as its readers may know of them."""
-    work = build_work_for_readers(state, plan.repo)
+def list_open_issues(plan: IssueId, state: State, *, with_hidden: bool = False) -> list[IssueId]:
+    """List the open issues of ``plan`` that an agent could work on. Hidden ones are unknown to its readers."""
+    work = build_work_for_readers(state, None if with_hidden else plan.repo)
     return [
         item
         for item in sorted(find_contained_work(plan, work))

@@ -31,7 +31,7 @@ pytestmark = pytest.mark.slow
 
 SEND = "/actions/remarks"
 SAVE = "/actions/save-remarks"
-PLAN = "all pull requests"
+PLAN = "for the whole plan"
 WORKS = [
     Work("Weigh", API, {"a.py": "grams = 1\nold = 2\n"}),
     Work("Sum", API, {"a.py": "total = 0\ngrams = 1\n"}),
@@ -83,7 +83,7 @@ def do_repairs(night):
     while job := night.next().job:
         issue = get_short_item_name(job)
         rows = night.call("terminal", Context(issue, MAX_CONTEXT_CHARS))["reviews"]
-        repairs.append((night.works[issue].title, {row["text"]: row for row in rows}))
+        repairs.append((night.works[issue].title, {row["text"].partition("\n\n(From ecos")[0]: row for row in rows}))
         night.join(job)
         night.settle()
     return repairs
@@ -203,7 +203,8 @@ def test_refused_remarks_stay_with_their_reason_and_all_others_reach_the_agent(n
 @pytest.mark.guard
 def test_only_the_own_origin_with_rights_sends_or_drops(night):
     tab = Tab(night)
-    tab.type(PLAN, "Mine")
+    tab.type(night.issues[1], "Mine")
+    tab.type(PLAN, "Ours")
     remarks = dict(tab.form)
     tab.press(go=next(go for go in tab.list_values("go") if go.startswith("/drop/")))
     assert "will take its work out" in tab.html
@@ -218,11 +219,13 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
     rita = Tab(night, "rita")
     assert rita.visitor.post(SEND, **remarks).status_code == 403
     assert rita.list_unsent() == {}
-    night.act(acts.SetRole("anna", parse_issue_name(night.pulls[WEB]).repo, "tom", Permission.READ))
     tom = Tab(night, "tom")
-    tom.visitor.post(SEND, **remarks)
-    assert "You need triage rights" in tom.list_unsent()["Mine"]
     assert tom.visitor.post("/actions/drop", **drop).status_code == 403
+    assert tom.visitor.post(SAVE, **remarks).status_code == 303
+    night.act(acts.SetRole("anna", parse_issue_name(night.pulls[API]).repo, "tom", Permission.READ))
+    night.wait(600_000)
+    tom.press(SEND)
+    assert all("You need triage rights" in tom.list_unsent()[text] for text in ("Mine", "Ours"))
     assert anna.post("/actions/drop", **drop | {"version": "older"}).status_code == 400
     assert (count_requests(night), len(DROPS.of(night.state))) == (0, 0)
 
@@ -358,7 +361,7 @@ def test_comment_follows_its_shifted_line_although_that_has_a_twin():
 
 
 @pytest.mark.long
-def test_notice_names_what_a_remark_on_the_plan_missed_and_the_stopped_plan():
+def test_remark_on_the_plan_waits_for_an_unbegun_issue_and_its_notice_names_the_stopped_plan():
     night = NightHarness([WORKS[0], WORKS[2]])
     night.do_next_issue()
     night.run_terminal_command("stop", f"gerivdb/{night.plan}")
@@ -367,7 +370,8 @@ def test_notice_names_what_a_remark_on_the_plan_missed_and_the_stopped_plan():
     tab.press(SEND)
 
     notice = unescape(re.search('class="confirmation".*', tab.html)[0])
-    assert re.search(f"did not go to [a-z/]*{night.issues[1]}:", notice)
+    night.settle()
+    assert re.search(f"It goes to [a-z/]*{night.issues[1]} ", tab.visitor.html(night.path))
     assert f'ecos release "gerivdb/{night.plan}"' in notice
 
 
@@ -378,7 +382,7 @@ def test_full_store_gives_up_only_the_remarks_of_closed_reviews(night, tmp_path,
     dashboard = Dashboard(SETTINGS, parts, b"key")
     path = f"/review/gerivdb/{night.pulls[WEB].replace('#', '/')}"
     anna = Tab(night, path=path, dashboard=dashboard)
-    anna.type(PLAN, "Mine")
+    anna.type(night.issues[2], "Mine")
     anna.press()
     tom = Tab(night, "tom", dashboard=dashboard)
     tom.type(night.issues[0], "Later")

@@ -128,3 +128,18 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
         assert "Start the agent" in anna.post(ROUTE, **form | unseen).text
     assert "Propose issues" in anna.post(ROUTE, **form | {"do": "plan"}).text
     assert harness.state.applied_index == applied
+
+
+@pytest.mark.guard
+def test_sentence_is_not_filed_again_while_ecos_has_not_read_its_issue(monkeypatch):
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    form = preview(anna, text="fix the typo in WAZAA", no_plan="yes") | {"do": "start"}
+    monkeypatch.setattr(harness, "receive", lambda *_, **__: None)
+    monkeypatch.setattr("bot.github.reader.read_item", lambda _: None)
+
+    for _ in range(2):
+        anna.post(ROUTE, **form)
+
+    (issue,) = RUN_REQUESTS.of(harness.state)
+    assert issue not in harness.state.items

@@ -84,7 +84,7 @@ def approve_draft(
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
         why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value)
         _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
-    if is_person and split.waits and not click.confirm("Approve it, and let it wait?", default=True, err=True):
+    if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
         raise UserMistake(_NOT_APPROVED)
     if shows_checks:
         run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person))

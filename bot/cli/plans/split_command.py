@@ -87,7 +87,10 @@ def run_split(
 def _require_only_sentence(words: Sequence[str], agent: str) -> None:
     _refuse_unknown_options(words[1:])
     if agent:
-        raise UserMistake("Nothing was written: --agent chooses who plans, so it does not go with --no-plan")
+        raise UserMistake(
+            "Nothing was written: --agent chooses who plans, and with --no-plan nobody does. "
+            "Leave out --agent: the agent of `ecos up` or `ecos run` does the work"
+        )
     if words[1:] or not is_sentence_argument(words[0]):
         raise UserMistake(
             "Nothing was written: --no-plan needs one sentence, all in quotes. "

@@ -54,8 +54,7 @@ def describe_plan(brief: Brief, text: str) -> dict[str, object]:
 def render_wish_instructions(role: SplitRole, wish: SplitInstructions) -> str:
     if not wish.issues_at_work:
         return str(PROMPTS[role]["wish"])
-    text = str(PROMPTS[role]["wish_at_work"]).format(reply=MAX_REPLY_LENGTH)
-    return f"{text}\n{PROMPTS['addition']}" if wish.wants_issues else text
+    return str(PROMPTS[role]["wish_at_work"]).format(reply=MAX_REPLY_LENGTH)
 
 
 def describe_wish(wish: SplitInstructions) -> dict[str, object]:

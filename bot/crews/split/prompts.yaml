@@ -172,8 +172,6 @@ critic:
     The plan has its issues already. A member of the team has a wish; it follows. The proposal must meet only that, even
     against the plan. The existing issues under concerned get the wish too, so their part needs no new issue.
 
-addition: The member asks for this as an addition to the plan, and expects new issues.
-
 # By the class that the answer is read as.
 answers:
   Proposal: >-

@@ -14,7 +14,12 @@ from bot.orchestrator.say.merge_ordering import is_pull
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.deliveries import has_ignored_failures, has_uncovered_work, map_weakening_commits
+from bot.state.feature_tables.deliveries import (
+    has_ignored_failures,
+    has_uncovered_work,
+    has_unpublished_work,
+    map_weakening_commits,
+)
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
@@ -45,6 +50,7 @@ class CaveatKind(StrEnum):
     EARLIER_TESTS_FAIL = "earlier-tests-fail"
     FAILURES_IGNORED = "failures-ignored"
     UNCOVERED_FOLDERS = "uncovered-folders"
+    UNPUBLISHED_WORK = "unpublished-work"
     MISSING = "missing"
     MANUAL_STEP = "manual-step"
 
@@ -75,6 +81,7 @@ def list_stored_caveats(pulls: Collection[IssueId], state: State) -> list[MergeC
         *(MergeCaveat(pull, CaveatKind.EARLIER_TESTS_FAIL) for pull in pulls if map_weakening_commits(pull, state)),
         *(MergeCaveat(pull, CaveatKind.FAILURES_IGNORED) for pull in pulls if has_ignored_failures(pull, state)),
         *(MergeCaveat(pull, CaveatKind.UNCOVERED_FOLDERS) for pull in pulls if has_uncovered_work(pull, state)),
+        *(MergeCaveat(pull, CaveatKind.UNPUBLISHED_WORK) for pull in pulls if has_unpublished_work(pull, state)),
         *list_unfinished_pulls(pulls, state),
         *_list_open_wishes(pulls, state),
         *(MergeCaveat(item, CaveatKind.ANSWERED_UNCHANGED) for item in _list_answered_items(pulls, state)),

@@ -8,7 +8,10 @@ from bot.record.text import TextLookup
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
-from bot.vocabulary import IssueId, ItemState
+from bot.vocabulary import HOUR, IssueId, ItemState, RepoId
+
+MAX_READING_DELAY = HOUR
+"""After this time, an issue that ecos could not read is taken for deleted."""
 
 
 def require_one_issue(file: PlanFile, state: State) -> None:
@@ -46,6 +49,14 @@ def is_being_filed(file: PlanFile, state: State, get_text: TextLookup) -> bool:
     return any(
         isinstance(action, FilePlan) and action.item.repo == file.target and get_text(action.body) == file.plan.text
         for action in actions
+    )
+
+
+def has_unread_issue(repo: RepoId, state: State) -> bool:
+    """Return whether an issue that was given to agents is filed, but its text is not read yet."""
+    return any(
+        item.repo == repo and item not in state.items and state.recorded_at - request.at < MAX_READING_DELAY
+        for item, request in RUN_REQUESTS.of(state).items()
     )
 
 

@@ -110,6 +110,8 @@ class EndCalled(FeatureInbound):
     """What the agent answered to remarks, if it changed nothing for them."""
     amended_proof: TextId | None = None
     """The proof of the issue's last commit, with the changes that this attempt has left unpublished."""
+    lacks_work: bool = False
+    """Whether one of those may be part of the work."""
 
 
 @kind("base-called")

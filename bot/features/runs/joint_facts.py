@@ -73,6 +73,7 @@ class ProofAmended(Fact):
 
     item: IssueId
     proof: TextId
+    lacks_work: bool
 
 
 @kind("work-restored")
@@ -126,7 +127,8 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
 
 def _fold_proof_amended(branch: State, fact: ProofAmended, index: Index, now: Instant) -> None:
     if rows := RUNNER_DELIVERIES.of(branch).get(fact.item):
-        RUNNER_DELIVERIES.put(branch, fact.item, (*rows[:-1], replace(rows[-1], proof=fact.proof)), index)
+        amended = replace(rows[-1], proof=fact.proof, lacks_work=fact.lacks_work)
+        RUNNER_DELIVERIES.put(branch, fact.item, (*rows[:-1], amended), index)
 
 
 FOLDS = (

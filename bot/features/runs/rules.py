@@ -331,7 +331,7 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     if call.reply:
         claim_decision += replies.post_reply(item, call.profile, call.reply, state)
     if call.amended_proof:
-        claim_decision += Decision((ProofAmended(item, call.amended_proof),))
+        claim_decision += Decision((ProofAmended(item, call.amended_proof, call.lacks_work),))
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
     if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known

@@ -118,6 +118,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         parts=proposal.parts,
         dependencies=proposal.dependencies,
         plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
+        agent=draft.agent,
     )
     if draft.item in find_master_issues(situation.known):
         return (split,)

@@ -65,6 +65,8 @@ class Split:
     dependencies: tuple[NewDependency, ...] = ()
     plan_version: PlanVersion | None = None
     """The version of the plan in which the passages of the parts are counted."""
+    agent: str = ""
+    """The value of ``--agent`` for its proposal."""
 
     def get_part(self, key: str) -> SplitPart:
         return next(part for part in self.parts if part.key == key)
@@ -121,6 +123,7 @@ class SplitApproved(Fact):
     dependencies: tuple[NewDependency, ...] = ()
     plan_version: PlanVersion | None = None
     """The version of the plan in which the passages are counted, if a part has any."""
+    agent: str = ""
 
 
 @kind("part-linked")
@@ -181,6 +184,7 @@ def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: 
         fact.parts,
         dependencies=fact.dependencies,
         plan_version=fact.plan_version,
+        agent=fact.agent,
     )
     SPLITS.put(branch, fact.item, split, index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)

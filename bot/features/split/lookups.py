@@ -261,17 +261,17 @@ class SplitLookups(TextTrustChecker):
             self._roles[user, repo] = reader.read_permission(await self._context.send(call), user.id)
         return self._roles[user, repo]
 
-    async def build_brief(self, purpose: DraftPurpose) -> Brief | None:
+    async def build_brief(self, purpose: DraftPurpose, *, needs_text: bool = True) -> Brief | None:
         """Build the crew's brief from the plan's text, its lines without work, and its linked work.
 
-        Return None if the plan has no text. The brief's ``text`` is empty if an agent may not read it.
+        Return None if the plan lacks a needed text. The brief's ``text`` is empty if an agent may not read it.
         """
         audience = self._build_audience()
         app = self._around.app or self.state.app
         snapshot = audience.state.items.get(self._plan)
         linked_work = list_linked_work(self._plan, audience.state)
         base_brief = briefing.build_brief(self._plan, purpose, audience, app, linked_work) if app else None
-        if base_brief is None or snapshot is None or snapshot.body is None:
+        if base_brief is None or snapshot is None or (needs_text and snapshot.body is None):
             return None
         lines = list_lines_without_work(self._plan, audience)
         theory = tuple(
@@ -282,7 +282,7 @@ class SplitLookups(TextTrustChecker):
         # The text must be the version whose author was checked.
         is_unchanged = self.state.items.get(self._plan, snapshot).body == snapshot.body
         if not is_unchanged:
-            return await self.build_brief(purpose)
+            return await self.build_brief(purpose, needs_text=needs_text)
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
         work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)

@@ -97,7 +97,8 @@ class SplitRunner(DraftRunner):
             context=self._context,
             log_step=log_step,
         )
-        return await planning.make_proposal(is_from_terminal=bool(draft.agent) and draft.by.by == OPERATOR)
+        is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR and not brief.issues_at_work
+        return await planning.make_proposal(is_from_terminal=is_from_terminal)
 
     async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> "FilesByRepo":
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
@@ -179,7 +180,7 @@ class SplitRunner(DraftRunner):
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
         plan_stamp = stamp_items((item,), item, context.state)
         wish = find_wish_of_draft(item, draft_id, context.state)
-        if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
+        if (brief := await lookups.build_brief(DraftPurpose.SPLIT, needs_text=not wish)) is None:
             raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
         if wish:

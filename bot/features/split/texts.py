@@ -145,7 +145,7 @@ def _render_split_report(message: SplitReported, audience: Audience) -> str:
             blocker = audience.render_item_link(link.target)
             rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=message.undone))
     if not message.undone:
-        plans = (plan for plan, split in SPLITS.of(audience.state).items() if split.draft == message.draft)
+        plans = [plan for plan, split in SPLITS.of(audience.state).items() if split.draft == message.draft]
         needs = {part.key: part.waits_for for part in message.parts if part.item}
         rows += describe_waits(needs, plans, audience, is_proposed=False)
     return texts.reported(

@@ -39,6 +39,8 @@ class Delivery:
     """What a repair answers."""
     has_uncovered_folders: bool = False
     """Whether it changes a project that no test command covers."""
+    lacks_work: bool = False
+    """Whether its proof lists unpublished changes that may be part of the work."""
 
 
 RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
@@ -90,6 +92,12 @@ def has_uncovered_work(pull: IssueId, state: State) -> bool:
     """Return whether the work on an issue in ``pull`` changes a project that no test command covers."""
     issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.has_uncovered_folders}
     return any(row.has_uncovered_folders for issue in issues for row in list_standing_deliveries(issue, pull, state))
+
+
+def has_unpublished_work(pull: IssueId, state: State) -> bool:
+    """Return whether the last commit of an issue in ``pull`` lacks a part of what its agents have changed."""
+    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.lacks_work}
+    return any(last.lacks_work for issue in issues for last in list_standing_deliveries(issue, pull, state)[-1:])
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:

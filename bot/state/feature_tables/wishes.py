@@ -38,8 +38,8 @@ class Wish:
     at: Instant
     """When ecos read it."""
     written: Instant
-    wants_issues: bool = False
-    """Whether it was made as an addition to the plan, which only a planner can meet."""
+    agent: str = ""
+    """The profile that plans it, if the bot has no planner of its own."""
     stage: WishStage = WishStage.WAITING
     draft: DraftId | None = None
     """The split in which the planner reads it."""

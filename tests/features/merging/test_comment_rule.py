@@ -70,3 +70,9 @@ def test_later_comments_answer_nothing_in_the_work_of_a_runner():
     own = ThreadComment(id=8, by=ANNA, at=101, body="And round it.")
     report = replace(own, id=9, has_words=False, is_agent_report=True)
     assert list_standing_comments([COMMENT, own, report], None) == [COMMENT, own]
+
+
+def test_approval_withdraws_earlier_comments_but_not_those_of_its_own_review():
+    on_line = replace(COMMENT, id=8, review=9)
+    approval = replace(on_line, id=9, approves=True)
+    assert list_standing_comments([COMMENT, on_line, approval], None) == [on_line, approval]

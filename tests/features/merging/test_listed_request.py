@@ -126,6 +126,7 @@ CAVEATS = {
     "earlier-tests-fail": deliver(fails_earlier_tests=True),
     "failures-ignored": deliver(ignores_failures=True),
     "uncovered-folders": deliver(has_uncovered_folders=True),
+    "unpublished-work": deliver(lacks_work=True),
     "repair-runs": (CLAIMS, ISSUE, Claim(ClaimHolder("coder"), 1, 1, NOW, pull=LIB)),
     "changes-requested": (REPAIRS, LIB, RepairState(requests=(Request("asked:1", NOW),))),
     "retest-due": (REPAIRS, LIB, RepairState(requests=(Request(f"{RepairReason.DEPENDENCY_CHANGED}:1", NOW),))),

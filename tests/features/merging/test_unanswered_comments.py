@@ -147,9 +147,9 @@ def test_reply_to_a_merge_quotes_a_comment_only_for_those_who_may_read_it(may_re
     harness = TalkHarness(store=build_store(), policy=replace(POLICY, merge=True))
     harness.do_issue()
     harness.comment("anna", harness.issue, WORDS)
-    harness.comment_and_settle("anna", harness.plan, "Good.\n/ecos merge")
+    harness.comment_and_settle("anna", harness.plan, "Rename x first.\n/ecos merge")
     (reply,) = (text for text in harness.list_reply_texts(harness.plan) if "nobody has answered" in text)
-    assert reply.count("nobody has answered") == 1
+    assert reply.count("nobody has answered") == 2
     assert f"`/ecos repair gerivdb/{harness.issue}`" in reply
     assert (f"> `{WORDS}`" in reply) == may_read
 
@@ -166,7 +166,9 @@ def test_review_names_images_and_says_when_github_was_not_asked(monkeypatch):
     assert all(f"<bdi>https://example.org/{name}.png</bdi>" in page for name in "ab")
     assert "could not be asked" not in page
     monkeypatch.setattr("bot.dashboard.review.outlook.MAX_FETCHED_PULLS", 0)
-    assert "could not be asked for all comments" in anna.html(harness.review_path)
+    page = anna.html(harness.review_path)
+    assert "could not be asked for all comments" in page
+    assert "This can be merged." not in page
 
 
 @pytest.mark.slow
@@ -197,3 +199,24 @@ def test_many_issues_share_one_request_and_an_outage_is_a_warning(monkeypatch):
     failing.append(f"issues/{parse_issue_name(harness.issue).number}/comments")
     (warning,) = harness.ask(ListMerge(harness.plan)).warnings
     assert "could not read all" in warning.note
+
+
+def test_words_of_a_refused_repair_and_of_an_approval_are_unanswered_until_an_agent_has_them():
+    harness = TalkHarness()
+    job, _ = harness.start_agent()
+    early = [f"/ecos repair {WORDS}", f"/ecos repair {job.item} Round it."]
+    for text in ("/ecos repair #999 Not here.", f"/ecos repair {job.item}", *early):
+        harness.comment_and_settle("anna", harness.issue, text)
+    refusal = harness.list_reply_texts(harness.issue)[-1]
+    pull = parse_issue_name(harness.join(job))
+    harness.act(acts.Review("tom", pull.repo, pull.number, "Fine, but rename x.", verdict="approved"))
+    assert harness.list_unanswered() == ["Fine, but rename x.", *early]
+    assert "has no pull request yet" in refusal
+
+    harness.comment("anna", harness.issue, "/ecos repair Why?")
+    job, prompt = harness.start_agent()
+    harness.end(job, AgentAttemptEnding.REPLIED, reply="It does so already.")
+    assert all(words in prompt for words in (WORDS, "Round it.", "rename x"))
+    assert harness.list_unanswered() == []
+    (answer,) = Visitor(harness, "anna").json(harness.review_path)["conversation"]["answered_unchanged"]
+    assert sorted(answer["remarks"]) == ["Fine, but rename x.", "Round it.", WORDS, "Why?"]

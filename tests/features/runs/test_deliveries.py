@@ -16,6 +16,8 @@ from bot.record.proof import (
     EarlierTestsCheck,
     EarlierTestsOutcome,
     SuiteCounts,
+    UnpublishedChange,
+    UnpublishedReason,
     clean_proof,
 )
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
@@ -33,6 +35,7 @@ FLAGS = (
     "fails_earlier_tests",
     "ignores_failures",
     "has_uncovered_folders",
+    "lacks_work",
     "starts_over",
     "repairs_whole_pull",
 )
@@ -68,6 +71,8 @@ async def deliver(proof=None, rows=(), *, is_repair=False, broke_off=False):
         ({"proof": prove(ignored_failures=("test_a",))}, ["ignores_failures"]),
         ({"proof": prove(after=SuiteCounts(3, failed=1))}, ["ignores_failures"]),
         ({"proof": CommitProof(uncovered_folders=("web",))}, ["has_uncovered_folders"]),
+        ({"proof": CommitProof(unpublished=(UnpublishedChange("a", UnpublishedReason.STASHED),))}, ["lacks_work"]),
+        ({"proof": CommitProof(unpublished=(UnpublishedChange("a", UnpublishedReason.BY_PRODUCT),))}, []),
         ({"rows": [announce("head")]}, ["fails_earlier_tests"]),
         ({"rows": [announce("other")]}, []),
         ({"rows": [REMOVED]}, ["starts_over"]),

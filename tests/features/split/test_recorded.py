@@ -5,6 +5,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from bot.lab.runs.lab import USER
+from bot.lab.sandbox import acts
+from bot.vocabulary import RepoName
 from tests.crews.provider import Provider
 from tests.crews.split.script import join_message_contents, reply_in_order
 from tests.features.split.wazaa_lab import FOLDER, PLAN, comment_on_plan, map_filed_issues, open_wazaa_lab
@@ -36,6 +39,8 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
             for issue in PROPOSED:
                 assert items[issue["key"]].startswith(f"gerivdb/{issue['repository']}#")
 
+            # Only the issues that the split has filed have the label.
+            lab.act(acts.AddLabel(USER, RepoName("gerivdb", "ECOYSTEM"), 236, "agent-ready"))
             async with lab.runner(PLAN, "--slots", "3") as runner:
                 await lab.until(lambda: lab.is_closed(COORDINATED, *items.values()), runner)
             await lab.stage.rest()

@@ -6,12 +6,12 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
-from bot.dashboard.review.remarks import showing
 from bot.features.claims.tools.arguments import Context
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.caveats import list_stored_caveats
 from bot.features.merging.later_words import is_overruled
 from bot.features.runs.arguments import MAX_CONTEXT_CHARS
+from bot.features.split.by_agent.planning import AgentPlanning
 from bot.features.split.wishes import watcher
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftAuthorKind
@@ -36,11 +36,11 @@ NEW_ISSUE = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- 
 class WishHarness(JointHarness):
     """A joint run whose first ``done`` issues have joined. Its crew gives the ``answers`` one by one."""
 
-    def __init__(self, repos=(WEB,), done=2):
+    def __init__(self, repos=(WEB,), done=2, description="Weigh the harvest."):
         self.answers, self.briefs = [], []
         super().__init__(course=SimulationSettings(crew=self._run_crew))
         self.names = [self.issue, *map(self.add, repos)]
-        self.edit_body("anna", self.plan, "Weigh the harvest.")
+        self.edit_body("anna", self.plan, description)
         self.settle()
         for _ in range(done):
             self.join(self.job())
@@ -88,7 +88,7 @@ def answer(*concerned, reply="", issues=()):
 
 @pytest.fixture(autouse=True)
 def with_planner(monkeypatch):
-    monkeypatch.setattr(watcher, "has_planner", lambda _: True)
+    monkeypatch.setattr(watcher, "has_planner", lambda *_: True)
 
 
 @pytest.mark.slow
@@ -124,8 +124,7 @@ def test_issue_at_work_gets_a_repair_afterwards_and_an_unbegun_one_reads_the_wis
 
 
 @pytest.mark.slow
-def test_question_on_the_page_starts_no_agent_and_its_reply_stays_text(monkeypatch):
-    monkeypatch.setattr(showing, "has_planner", lambda _: True)
+def test_question_on_the_page_starts_no_agent_and_its_reply_stays_text():
     world = WishHarness()
     world.answers.append(answer(reply="It does, @tom. <b>Yes</b>\n/ecos merge"))
     visitor = Visitor(world, "anna")
@@ -185,8 +184,8 @@ def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_i
     assert [len(texts) for _, texts in world.do_jobs()] == [5, 5]
 
 
-def test_plan_of_one_issue_asks_the_planner_too_and_a_wish_needs_words():
-    world = WishHarness((), done=1)
+def test_plan_of_one_issue_and_no_description_asks_the_planner_too_and_a_wish_needs_words():
+    world = WishHarness((), done=1, description="")
 
     assert "This is a plan" in world.tell("/ecos repair")
     world.wish(answer(world.issue))
@@ -229,3 +228,51 @@ def test_reply_that_names_a_hidden_repository_is_not_posted():
     comment = world.wish(answer(world.issue, reply=f"As in {hidden}."))
 
     assert ("It goes to" in comment, hidden.name in comment) == (True, False)
+
+
+def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
+    world = WishHarness((), done=1)
+    world.answers.append(answer(world.issue))
+
+    world.run_terminal_command("repair", f"gerivdb/{world.plan}", "As for our client Orsay")
+    world.settle()
+
+    comment = world.list_reply_texts(world.plan)[-1]
+    assert ("It went to" in comment, "Orsay" in comment) == (True, False)
+
+
+@pytest.mark.slow
+def test_wish_without_a_planner_also_reaches_the_private_work_of_a_public_plan(monkeypatch):
+    monkeypatch.undo()
+    world = WishHarness(("Vault",))
+
+    assert "Vault" not in world.wish()
+    assert len(world.do_jobs()) == 2
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("planner", "by", "agents"), [(PROFILE, "tom", [PROFILE]), ("dear", "tom", []), ("dear", "operator", ["dear"])]
+)
+def test_agent_that_split_the_plan_gets_the_wishes_of_those_who_may_start_it(planner, by, agents, monkeypatch):
+    monkeypatch.undo()
+    world = WishHarness((), done=1, description=WISH)
+    world.answers += (answer(issues=(NEW_ISSUE,)), answer(world.issue))
+    asked = []
+
+    async def make_proposal(planning, *, is_from_terminal):
+        asked.append((planning.profile, is_from_terminal))
+        return Finished((), DraftAuthorKind.CREW, proposal=world.answers.pop(0), agent=planning.profile)
+
+    monkeypatch.setattr(AgentPlanning, "make_proposal", make_proposal)
+    world.run_terminal_command("split", f"gerivdb/{world.plan}", "--agent", planner)
+    world.settle()
+    world.tell("/ecos approve")
+    if by == "operator":
+        world.run_terminal_command("repair", f"gerivdb/{world.plan}", WISH)
+        world.settle()
+    else:
+        world.wish(by=by)
+
+    assert asked[1:] == [(agent, False) for agent in agents]
+    assert world.list_stages() == ["answered"]

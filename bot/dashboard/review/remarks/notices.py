@@ -5,20 +5,16 @@ from collections.abc import Sequence
 from bot.dashboard.page import Viewer
 from bot.dashboard.translation import Translations, message
 from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
 from bot.features.claims.messages import PlanStillStopped
 from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
 from bot.features.claims.repairs.wishes import WishAccepted
 from bot.record.message import Message
 from bot.work.stops import find_stopped_plan
 
-MAX_NAMED_ITEMS = 5
-"""The notice must fit into a cookie."""
-
 _SENT = message("Your remarks are sent. The agents get them with their next attempt.")
 _SOME_REFUSED = message("Not all remarks were sent. The others are still here, each with the reason.")
 _NOTICES: dict[type[Message], str] = {
-    WishAccepted: message("Your remarks are sent. The planner reads the one on the plan, and answers on this page."),
+    WishAccepted: message("Your remarks are sent. This page will show what becomes of the one on the plan."),
     RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
     RepairWaits: message(
         "The remarks that were sent must wait: an issue has used up its time or money. Answer its question to go on."
@@ -27,13 +23,10 @@ _NOTICES: dict[type[Message], str] = {
         "The remarks that were sent must wait: the plan is stopped. ecos release %(plan)s lets it go on."
     ),
 }
-_MISSED = message("Your remark on the plan did not go to %(items)s: only the open pull requests of agents get it.")
 
 
-def describe_sending(
-    answers: Sequence[Message], missed: Sequence[NamedItem], viewer: Viewer, *, has_refusals: bool
-) -> str:
-    """Return the translated notice. ``missed`` is the work that a remark on the plan did not reach."""
+def describe_sending(answers: Sequence[Message], viewer: Viewer, *, has_refusals: bool) -> str:
+    """Return the translated notice."""
     audience = viewer.audience
     translate = Translations(audience.state.policy.language).gettext
     outcome = _SENT
@@ -47,10 +40,4 @@ def describe_sending(
     notice = translate(_SOME_REFUSED if has_refusals else outcome) % {"plan": plan}
     if has_refusals and outcome != _SENT:
         notice += " " + translate(outcome) % {"plan": plan}
-    if not missed:
-        return notice
-    names = [item.name for item in missed[:MAX_NAMED_ITEMS]]
-    if len(missed) > len(names):
-        names.append("…")
-    warning = translate(_MISSED) % {"items": ", ".join(names)}
-    return f"{notice} {warning}"
+    return notice

@@ -35,7 +35,7 @@ class Remarking:
     """The pull requests on which the viewer may make remarks."""
     unread_pulls: list[str] = field(default_factory=list)
     """The pull requests that may have more comments on GitHub."""
-    asks_planner: bool = False
-    """Whether the viewer's remark on the whole plan goes to the planner."""
+    takes_wish: bool = False
+    """Whether the viewer may make a wish for the whole plan."""
     picked_file: str = ""
     """The key of the file in which the viewer chooses a line without JavaScript."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.blame import find_issue_of_line
 from bot.dashboard.review.remarks.notices import describe_sending
-from bot.dashboard.review.remarks.showing import is_for_planner, map_sent_remarks
+from bot.dashboard.review.remarks.showing import map_sent_remarks
 from bot.dashboard.review.remarks.unsent import NO_RIGHT, Remark, UnsentRemarks
 from bot.dashboard.review.rows import find_named_item
 from bot.dashboard.submitting import find_item_by_path, format_item_path, raise_if_refused, submit_for_decision
@@ -15,6 +15,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import NamedItem, PullReview
+from bot.features.claims.messages import PlanStillStopped
 from bot.features.claims.repairs.remarks import RemarksSubmitted, SentRemark
 from bot.features.claims.repairs.wishes import WishAccepted
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
@@ -28,9 +29,12 @@ from bot.state.feature_tables.repairs import LinePlace
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.vocabulary import IssueId, Permission, UserId
+from bot.work.stops import has_own_stop
+from bot.work.wishes import takes_wishes
 
 MAX_CHARS_PER_REPAIR = 16_000
 """What the remarks of one repair may take of the agent's context, which leaves out entries when it is full."""
+_DOUBLE_CLICK_MS = 60_000
 _ENTRY_CHARS = 300
 """What a remark takes there besides its text, path and code."""
 
@@ -86,9 +90,6 @@ class RemarkSender:
         audience = self._viewer.audience
         review = describe_review(unsent.plan, audience, audience.language, self._viewer.live)
         self._pulls = {self._format_path(pull.item): pull for pull in review.pull_requests if pull.repairable}
-        self._unreachable = [pull.item for pull in review.pull_requests if not pull.repairable]
-        self._unreachable += [issue.item for issue in review.missing]
-        self._asks_planner = is_for_planner(unsent.plan, self._parts)
         self._batches: dict[IssueId, _Batch] = {}
         self._refusals: dict[Remark, str] = {}
         self._answers: list[Message] = []
@@ -112,38 +113,31 @@ class RemarkSender:
         # Another tab may have saved a remark meanwhile.
         left = (remark for remark in self._unsent.load() if remark not in sent)
         self._unsent.save({remark: self._refusals.get(remark, "") for remark in left})
-        missed = self._unreachable if not self._asks_planner and any(not remark.pull for remark in sent) else []
-        return describe_sending(self._answers, missed, self._viewer, has_refusals=bool(self._refusals))
+        return describe_sending(self._answers, self._viewer, has_refusals=bool(self._refusals))
 
     async def _add_remark(self, remark: Remark) -> None:
-        """Add ``remark`` to the batch of each of its pull requests, or to none. Raises UserMistake and Outage."""
+        """Add ``remark`` to the batch of its pull request, or send it as a wish. Raises UserMistake and Outage."""
         if len(remark.text) > MAX_ANSWER_LENGTH:
             raise UserMistake(_TOO_LONG)
-        if self._asks_planner and not remark.pull:
+        if not remark.pull and takes_wishes(self._unsent.plan, self._parts.state):
             await self._submit_wish(remark.text)
             return
-        paths = [path for path in self._pulls if remark.pull in ("", path)]
-        if not paths:
+        if remark.pull not in self._pulls:
             raise UserMistake(_NO_PULL)
-        pulls = [find_item_by_path(self._viewer, path) for path in paths]
-        thread = pulls[0] if remark.pull else self._unsent.plan
-        for item in (thread, *pulls):
-            if not (await self._viewer.role(item.repo)).is_at_least(Permission.TRIAGE):
-                raise UserMistake(NO_RIGHT)
-        issue = await self._find_joined_issue(remark, pulls[0], self._pulls[paths[0]])
+        pull = find_item_by_path(self._viewer, remark.pull)
+        if not (await self._viewer.role(pull.repo)).is_at_least(Permission.TRIAGE):
+            raise UserMistake(NO_RIGHT)
+        issue = await self._find_joined_issue(remark, pull, self._pulls[remark.pull])
         line = replace(remark.line, in_commit_diff=False) if remark.line else None
-        routes = {pull: Remark(path, issue, line, remark.text) for pull, path in zip(pulls, paths, strict=True)}
-        for pull, routed in routes.items():
-            self._get_batch(pull).require_room(routed)
-        for pull, routed in routes.items():
-            batch = self._get_batch(pull)
-            batch.origins.append(remark)
-            if routed in batch.waiting:
-                batch.renew_requests([routed])
-                continue
-            is_posted = pull == pulls[0] and not remark.is_on_github
-            batch.waiting.append(routed)
-            batch.remarks.append(self._build_sent_remark(routed, pull, thread if is_posted else None))
+        routed = Remark(remark.pull, issue, line, remark.text)
+        batch = self._get_batch(pull)
+        batch.require_room(routed)
+        batch.origins.append(remark)
+        if routed in batch.waiting:
+            batch.renew_requests([routed])
+            return
+        batch.waiting.append(routed)
+        batch.remarks.append(self._build_sent_remark(routed, pull, None if remark.is_on_github else pull))
 
     async def _submit_wish(self, words: str) -> None:
         user = self._viewer.user
@@ -151,7 +145,12 @@ class RemarkSender:
         plan = self._unsent.plan
         if not (await self._viewer.role(plan.repo)).is_at_least(Permission.TRIAGE):
             raise UserMistake(NO_RIGHT)
-        open_wishes = (wish for wish in list_wishes(plan, self._parts.state) if wish.is_with_planner)
+        state = self._parts.state
+        open_wishes = (
+            wish
+            for wish in list_wishes(plan, state)
+            if wish.is_with_planner or (state.recorded_at - wish.at < _DOUBLE_CLICK_MS and not wish.is_unanswered)
+        )
         if any(read_span(wish.words, self._viewer.audience.words) == words for wish in open_wishes):  # A double click.
             self._answers.append(WishAccepted(plan))
             return
@@ -159,6 +158,8 @@ class RemarkSender:
         answers = await submit_for_decision(self._parts, WishSubmitted(plan, user, Span(text.id, 0, len(words))), text)
         raise_if_refused(answers, plan, self._viewer)
         self._answers += answers
+        if has_own_stop(plan, state):
+            self._answers.append(PlanStillStopped(plan))
 
     async def _find_joined_issue(self, remark: Remark, pull: IssueId, review: PullReview) -> str:
         """Return the issue of a joint run whose repair gets ``remark``, or an empty string for the whole ``pull``."""

@@ -14,7 +14,6 @@ from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
 from bot.errors import Outage
 from bot.features.claims.repairs.wishes import REMARK_KEY_PREFIX
-from bot.features.split.planner_choice import has_planner
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
@@ -41,9 +40,7 @@ async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pull
     remarking.picked_file = request.query.get("pick", "")
     if state.app and state.app.is_accountless_scan:  # Its pages ask GitHub nothing.
         return remarking
-    remarking.asks_planner = is_for_planner(plan, request.parts) and await viewer.has_permission(
-        Permission.TRIAGE, plan.repo
-    )
+    remarking.takes_wish = takes_wishes(plan, state) and await viewer.has_permission(Permission.TRIAGE, plan.repo)
     readable = [pull for pull in pulls if await may_read_code(pull.repo, viewer)]
     fetcher = request.parts.get_shared(CommentFetcher)
     is_small = len(readable) <= MAX_FETCHED_PULLS
@@ -64,11 +61,6 @@ async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pull
             is_taken = (path, row.remark.line, row.remark.text) in taken
             remarking.rows.append(replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken))
     return remarking
-
-
-def is_for_planner(plan: IssueId, parts: BotParts) -> bool:
-    """Return whether a remark on the whole ``plan`` goes to the planner, and not to each of its pull requests."""
-    return has_planner(parts.calls.ports) and takes_wishes(plan, parts.state)
 
 
 def describe_unsent(unsent: UnsentRemarks) -> Remarking:

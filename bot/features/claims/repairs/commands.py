@@ -63,7 +63,7 @@ from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.graph import find_reachable
-from bot.work.status import build_work_for_readers
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.stops import find_stopped_plan, has_own_stop
 from bot.work.wishes import takes_wishes
 
@@ -323,6 +323,8 @@ def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     pulls = _list_candidate_pulls(message.item, audience.state) if name else []
     is_merging = any(is_awaiting_merge(pull, audience.state) for pull in pulls)
+    if len(pulls) == 1 and is_open_issue_in_served_repo(message.item, audience.state):
+        return TEXTS[audience.language].too_early(name=name)
     return TEXTS[audience.language].refused(name=name, is_merging=is_merging)
 
 

@@ -43,9 +43,9 @@ class CommentHandover:
         self._offers: dict[int, _Offer] = {}
         """By the identity of the entry, since two comments can be alike."""
 
-    def offer(self, entry: _Entry, comment: CommentId, body: str) -> None:
-        """Note that ``entry`` stands for ``comment``."""
-        if self._run and has_words_of_person(body, self._state):
+    def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId | None) -> None:
+        """Note that ``entry`` stands for ``comment`` in ``thread``, which is None for a plan."""
+        if self._run and has_words_of_person(body, self._state, thread):
             self._offers[id(entry)] = _Offer(entry, name_comment_version(comment, body))
 
     @contextmanager

@@ -142,7 +142,7 @@ class _ContextCollector:
             if row["text"] is None or row["text"].strip():
                 destination = readable if passage.readable else self.untrusted
                 destination.append(entry)
-                self.handover.offer(entry, comment.id, comment.body)
+                self.handover.offer(entry, comment.id, comment.body, comment.item)
         return readable
 
     async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[tools.PlanComment]:
@@ -161,7 +161,7 @@ class _ContextCollector:
                     "text": text,
                     "at": format_timestamp(comment.at),
                 }
-                self.handover.offer(entry, comment.id, comment.body)
+                self.handover.offer(entry, comment.id, comment.body, None)
                 entries.append(entry)
         return entries
 

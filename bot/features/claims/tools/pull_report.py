@@ -58,8 +58,8 @@ class Report:
     failures: list[tuple[str, CiFailure]] = field(default_factory=list)
     """The failed checks, each with the name of its pull request."""
     reviews: list[ReviewRow] = field(default_factory=list)
-    sources: list[tuple[ReviewRow, Review | Comment]] = field(default_factory=list)
-    """Each row that is from GitHub, with what it was made from."""
+    sources: list[tuple[ReviewRow, Review | Comment, IssueId]] = field(default_factory=list)
+    """Each row that is from GitHub, with what it was made from and its pull request."""
     left_out: dict[str, int | str] = field(default_factory=dict)
     """For each list, how many entries were left out, or why entries are missing."""
 
@@ -223,7 +223,7 @@ async def _list_reviews(result: Report, caller: Caller, pull: IssueId, feedback:
     sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
     rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path) for text in sorted_texts))
     reviews = [row for row in rows if row]
-    result.sources += ((row, text) for row, text in zip(rows, sorted_texts, strict=True) if row)
+    result.sources += ((row, text, pull) for row, text in zip(rows, sorted_texts, strict=True) if row)
     result.record_left_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
     for row in reviews:
         if "path" in row:
@@ -308,8 +308,8 @@ async def add_pull_report_to_context(
     """
     items = [item, *sorted(find_closing_items(item, caller.state))]
     pull_report = await build_pull_report(caller, items)
-    for row, source in pull_report.sources:
-        handover.offer(row, get_comment_id(source), source.body or "")
+    for row, source, pull in pull_report.sources:
+        handover.offer(row, get_comment_id(source), source.body or "", pull)
     result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)
     shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}

@@ -78,22 +78,31 @@ class ThreadFetcher:
                 raise Outage(f"GitHub does not list the comments of {reader.ref} at present")
         if reader is None or reader.missing.keys() - {"resolved_comments"}:
             self.incomplete.add(item)
-        self.comments[item] = _read_comments(texts, self._state)
+        self.comments[item] = _read_comments(texts, thread, self._state)
 
 
-def _read_comments(texts: Iterable[Comment | Review], state: State) -> list[ThreadComment]:
+def _read_comments(texts: Iterable[Comment | Review], thread: Thread, state: State) -> list[ThreadComment]:
+    # On a plan, the words of a command are a wish, which has its own record.
+    repaired = thread.item if thread.recipients and thread.kind is not ThreadKind.PLAN else None
     comments = (
         ThreadComment(
             id=get_comment_id(text),
             by=to_actor(text.user),
             at=to_instant(written_at),
             body=text.body or "",
-            has_words=has_words_of_person(text.body or "", state),
+            has_words=has_words_of_person(text.body or "", state, repaired),
             is_agent_report=has_agent_mark(text.body or ""),
             approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
             line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
+            review=_get_review_id(text),
         )
         for text in texts
         if (written_at := text.submitted_at if isinstance(text, Review) else text.updated_at)
     )
     return sorted(comments, key=lambda comment: comment.at)
+
+
+def _get_review_id(text: Comment | Review) -> int | None:
+    if isinstance(text, LineComment):
+        return text.pull_request_review_id
+    return text.id if isinstance(text, Review) else None

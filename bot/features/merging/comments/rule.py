@@ -30,6 +30,8 @@ class ThreadComment:
     approves: bool = False
     line_thread: int = 0
     """The first comment of its thread, if it is on a line."""
+    review: int | None = None
+    """The review that it is, or belongs to."""
 
     @property
     def version(self) -> str:
@@ -57,17 +59,22 @@ class Recipient:
 
 
 def list_standing_comments(oldest_first: Iterable[ThreadComment], author: Actor | None) -> list[ThreadComment]:
-    """List the people's words that their writer has not withdrawn by approving.
+    """List the people's words that their writer has not withdrawn by a later approval.
 
     ``author`` is given for a pull request that no runner made. ecos does not know what its maker has read, so an
     agent's report answers all before it, and a reply of the author answers the others in its thread.
+    The words of an approval count only in a runner's work.
     """
     standing: list[ThreadComment] = []
     for comment in oldest_first:
         if author and comment.is_agent_report:
             standing = []
         elif comment.approves:
-            standing = [earlier for earlier in standing if earlier.by != comment.by]
+            standing = [
+                other
+                for other in (*standing, comment)
+                if other.by != comment.by or (not author and other.has_words and other.review == comment.review)
+            ]
         elif comment.has_words:
             answered = [
                 earlier

@@ -4,7 +4,7 @@ from bot.api.calls import Calls
 from bot.errors import Outage
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.service.writing import WRITE_TIMEOUT_SECONDS, open_issue
-from bot.features.plan_files.unplanned import find_requested_issue, is_being_filed
+from bot.features.plan_files.unplanned import find_requested_issue, has_unread_issue, is_being_filed
 from bot.record.inbound import Actor
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId
@@ -23,6 +23,10 @@ async def start_without_plan(calls: Calls, by: Actor, file: PlanFile) -> IssueId
         return item
     if is_being_filed(file, state, get_text):
         raise Outage(_NOT_CONFIRMED)
+    if has_unread_issue(file.target, state):
+        raise Outage(
+            "ecos has not read the last issue that it filed there, which may be this one. Ask again in a minute"
+        )
     try:
         return await wait_for(open_issue(calls, by, file), WRITE_TIMEOUT_SECONDS)
     except TimeoutError:

@@ -47,6 +47,7 @@ def build_delivery(
         sources=tuple(map(RepoId, work.sources)),
         triggers=attempt.triggers if attempt else (),
         has_uncovered_folders=proof is not None and bool(proof.uncovered_folders),
+        lacks_work=proof is not None and any(change.may_be_work for change in proof.unpublished or ()),
     )
     return delivery, [text for text in (summary, tests, proof_text) if text]
 

@@ -375,6 +375,7 @@ class RunService:
             result=result,
             reply=reply_texts[0].id if reply_texts else None,
             amended_proof=proof_texts[0].id if proof_texts else None,
+            lacks_work=any(change.may_be_work for change in params.unpublished or ()),
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)

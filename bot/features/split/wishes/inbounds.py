@@ -16,7 +16,6 @@ class WishSubmitted(FeatureInbound):
     item: IssueId
     by: Actor
     words: Span
-    wants_issues: bool = False
 
 
 @dataclass(frozen=True, slots=True)

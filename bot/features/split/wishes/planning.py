@@ -65,7 +65,10 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
             summary=truncate_line(strip_hidden_text("\n\n".join(summaries)), room),
         )
         rows.append(row)
-    instructions = replace(brief.wish, issues_at_work=tuple(rows), wants_issues=wish.wants_issues)
+    instructions = replace(brief.wish, issues_at_work=tuple(rows))
+    if not brief.text.strip():
+        plan_title, _ = await lookups.attribute_title_and_body(brief.target)
+        brief = replace(brief, text=plan_title.get_readable_text() or "")
     if instructions.earlier and any(issue.lines for issue in instructions.earlier.issues):
         return replace(brief, wish=instructions)  # The open proposal must keep its lines.
     return replace(brief, wish=instructions, theory=(), omitted=0)

@@ -46,7 +46,6 @@ def decide_submitted_wish(inbound: Inbound, situation: Situation) -> Decision:
         words=inbound.words,
         at=situation.now,
         written=situation.now,
-        wants_issues=inbound.wants_issues,
     )
     answer = admit_wish(plan, wish, situation.known)
     posts = (PostRemark(plan, inbound.by.login, inbound.words),) if answer.facts else ()
@@ -98,6 +97,7 @@ def _ask_planner(plan: IssueId, wish: Wish, situation: Situation) -> Iterator[Fa
         at=situation.now,
         wish=wish.words,
         revises=revised,
+        agent=wish.agent,
     )
     yield WishNoted(plan, wish.key, replace(wish, draft=draft))
 

@@ -6,6 +6,7 @@ from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.split.facts import SPLITS
 from bot.features.split.wishes.inbounds import Handover, WishAdvanced
 from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -33,11 +34,22 @@ def choose_run_request(plan: IssueId, wish: Wish, state: State) -> RunRequest | 
     return next((RunRequest(wish.by, run.attempts[0].profile) for run in runs if run.attempts), None)
 
 
-def list_default_recipients(plan: IssueId, wish: Wish, state: State) -> list[IssueId]:
-    """List who gets ``wish`` if no planner chooses: each pull request, and each issue that has none yet."""
-    if wish.wants_issues or not has_state(plan, ItemState.OPEN, state):
+def choose_earlier_planner(plan: IssueId, wish: Wish, state: State) -> str:
+    """Return the profile that has split ``plan`` with ``--agent``, if the maker of ``wish`` may start it.
+
+    The operator may. So may others if it has worked on the plan, since their repairs start it anyway.
+    """
+    split = SPLITS.of(state).get(plan)
+    runs = filter(None, map(AGENT_RUNS.of(state).get, list_open_issues(plan, state)))
+    at_work = {attempt.profile for run in runs for attempt in run.attempts}
+    return split.agent if split and (wish.by.id == OPERATOR or split.agent in at_work) else ""
+
+
+def list_default_recipients(plan: IssueId, state: State) -> list[IssueId]:
+    """List who gets a wish if no planner chooses: each pull request, and each issue that has none yet."""
+    if not has_state(plan, ItemState.OPEN, state):
         return []
-    issues = list_open_issues(plan, state)
+    issues = list_open_issues(plan, state, with_hidden=True)
     return sorted({find_pull_for_wish(issue, state) or issue for issue in issues})
 
 

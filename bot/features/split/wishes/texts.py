@@ -17,7 +17,7 @@ from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, Language, Visibility
 
 TEXTS = MessageTemplates(__file__)
 MAX_QUOTED_CHARS = 200
@@ -82,8 +82,10 @@ def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markd
 
 def _render_report(report: WishReported, audience: Audience) -> str:
     wish = report.wish
+    # The wish may be from a terminal, or from a private thread.
+    is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
     return TEXTS[audience.language].report(
-        words=to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
+        words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
         outcome=_render_outcome(wish, audience, audience.language),
         lines=_read_reply(report.item, wish, audience).splitlines(),
     )

@@ -63,11 +63,14 @@ class WishWatcher(FeatureWorker):
         state = self._context.state
         if self._is_obsolete(plan, wish):
             return WishAdvanced(plan, wish, None)
-        if wish.stage is WishStage.WAITING and has_planner(self._context) and has_state(plan, ItemState.OPEN, state):
+        is_due = wish.stage is WishStage.WAITING and has_state(plan, ItemState.OPEN, state)
+        is_chosen = self._context.planning_profile or has_planner(self._context)
+        agent = steps.choose_earlier_planner(plan, wish, state) if is_due and not is_chosen else ""
+        if is_due and has_planner(self._context, agent):
             if steps.is_planner_busy(plan, state):
                 return WishAdvanced(plan, wish, wish)
             request = steps.choose_run_request(plan, wish, state)
-            return WishAdvanced(plan, wish, replace(wish, stage=WishStage.PLANNING, run_request=request))
+            return WishAdvanced(plan, wish, replace(wish, stage=WishStage.PLANNING, agent=agent, run_request=request))
         if wish.stage in (WishStage.WAITING, WishStage.FAILED):
             return await self._route_without_planner(plan, wish)
         stage = steps.find_stage_after_draft(plan, wish, state)
@@ -84,7 +87,7 @@ class WishWatcher(FeatureWorker):
 
     async def _route_without_planner(self, plan: IssueId, wish: Wish) -> WishAdvanced:
         context = self._context
-        concerned = steps.list_default_recipients(plan, wish, context.state)
+        concerned = steps.list_default_recipients(plan, context.state)
         permitted = await fetch_permitted_repos(wish, concerned, SplitLookups(plan, context, self._gather_dependencies))
         addressed = steps.address_wish(wish, concerned, permitted, context.state)
         stage = WishStage.ANSWERED if concerned else WishStage.UNANSWERED
