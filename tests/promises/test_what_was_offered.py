@@ -39,6 +39,7 @@ from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.replica_lifecycle import Running
+from bot.runner.agents import profile_keys
 from bot.runner.agents import profiles as runner_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.state.fold.evolve import FOLD_VERSION
@@ -296,9 +297,9 @@ def has_form(line: str) -> bool:
 def has_profile_names(line: str) -> bool:
     """Whether profiles have a key, as in ``limits  slots``, or the names of a list, as in ``shipped: aider``."""
     topic, _, names = line.replace(": ", "  ").partition("  ")
-    known = dict.fromkeys((*runner_profiles._PARSERS_BY_KEY, "extends"), ()) | {
-        "limits": runner_profiles.LIMIT_NAMES,
-        "placeholders": runner_profiles.PLACEHOLDER_NAMES,
+    known = dict.fromkeys((*profile_keys.PARSERS_BY_KEY, "extends"), ()) | {
+        "limits": profile_keys.LIMIT_NAMES,
+        "placeholders": profile_keys.PLACEHOLDER_NAMES,
         "shipped": runner_profiles.load_profiles(runner_profiles._SHIPPED_PROFILES_FILE, {}),
         "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(RunnerParts.build_launch_job)),
     }

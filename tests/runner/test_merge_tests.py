@@ -21,7 +21,8 @@ from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestOffer
 from bot.record.plain import to_plain
-from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner

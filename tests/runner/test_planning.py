@@ -20,7 +20,7 @@ from bot.features.runs.released.arguments import ReportReading, TakeReading
 from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.record.readings import InputFile
-from bot.runner.agents.profiles import SharedPaths
+from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.jobs.local import LocalProfiles
 from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.runner.slots import AgentRunner

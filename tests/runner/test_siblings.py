@@ -12,7 +12,8 @@ from bot.features.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths, load_profile
+from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
 from bot.vocabulary import RepoName, Visibility

@@ -17,7 +17,8 @@ import yaml
 from bot.config.document import Entry, parse_document
 from bot.config.plain_text import read_text
 from bot.errors import Misconfigured
-from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests, parse_repositories
+from bot.runner.agents.profile_keys import RepositorySteps, parse_repositories
+from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests
 from bot.system.files import replace_file
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 

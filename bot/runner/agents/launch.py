@@ -12,13 +12,8 @@ from pathlib import Path
 from bot.config.values import quote_for_error
 from bot.errors import Misconfigured
 from bot.runner.agents import environment
-from bot.runner.agents.profiles import (
-    PLACEHOLDER_PATTERN,
-    AgentLaunchProfile,
-    RepositorySteps,
-    SharedPaths,
-    is_relative_program,
-)
+from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables

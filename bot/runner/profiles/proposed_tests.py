@@ -9,7 +9,8 @@ from functools import cache, partial
 from bot.errors import Outage
 from bot.github.port import GitHub
 from bot.runner.agents.accepted_tests import add_accepted_commands
-from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests, locate_accepted_tests
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal

@@ -9,7 +9,8 @@ from bot.features.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets
-from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, load_accepted_tests, locate_user_profiles
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_user_profiles
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
 from bot.toolchains.project_command import ProjectCommand

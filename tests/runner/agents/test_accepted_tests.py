@@ -6,7 +6,8 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.runner.agents.accepted_tests import add_accepted_commands, replace_accepted_commands
-from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import load_accepted_tests
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 LINT = ProjectCommand(("npm", "run", "lint"), "web", (("CI", "true"),))

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob, list_secret_values
-from bot.runner.agents.profiles import AgentLaunchProfile, RepositorySteps, SharedPaths, _resolve_reviewer
+from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
+from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer
 from bot.runner.agents.supervise import ProgramProgress, find_reason_to_stop
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 

@@ -10,15 +10,10 @@ import pytest
 from bot.config.document import parse_document
 from bot.errors import Misconfigured
 from bot.features.runs import arguments
-from bot.runner.agents import profiles
+from bot.runner.agents import profile_keys
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    list_user_profile_names,
-    load_profile,
-    load_profiles,
-    parse_repositories,
-)
+from bot.runner.agents.profile_keys import parse_repositories
+from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from bot.toolchains.project_command import place_in_root
 from tests.runner.agents.jobs import build_agent_job
 
@@ -117,7 +112,7 @@ def test_command_option_is_included_only_if_its_placeholder_has_a_value(tmp_path
     job = build_agent_job(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
     rest = "${id}", f"{tmp_path}/home/x"
 
-    assert job.build_agent_command()[-7:] == ("GIT_CONFIG_PARAMETERS", "-e", "ECOS_TOKEN", "a", "-v", *rest)
+    assert job.build_agent_command()[-7:] == ("COMPOSE_PROJECT_NAME", "-e", "ECOS_TOKEN", "a", "-v", *rest)
     assert replace(job, dollars=0.001).build_agent_command()[-6:-2] == ("--most", "0.01", "-v", "--also=0.01")
     assert "ECOS_TOKEN" not in job.wrap_command(("pytest",))
 
@@ -129,15 +124,15 @@ def test_error_for_a_missing_agent_program_names_the_program(tmp_path: Path) -> 
 
 
 def test_limit_names_and_maximum_slots_of_profiles_match_those_of_the_bot() -> None:
-    assert get_args(arguments.LimitName) == profiles.LIMIT_NAMES
-    assert arguments.MAX_SLOTS == profiles.MAX_SLOTS
+    assert get_args(arguments.LimitName) == profile_keys.LIMIT_NAMES
+    assert arguments.MAX_SLOTS == profile_keys.MAX_SLOTS
 
 
 def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_placeholder(tmp_path: Path) -> None:
     for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
         is_for_tests_file = example.startswith("acme/")
         assert parse_repositories(parse_document(example, "")) if is_for_tests_file else read(tmp_path, example)
-    placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDER_NAMES)
-    names = (*load_profiles(None, {}), *profiles._PARSERS_BY_KEY, *placeholders)
+    placeholders = (f"{{{name}}}" for name in profile_keys.PLACEHOLDER_NAMES)
+    names = (*load_profiles(None, {}), *profile_keys.PARSERS_BY_KEY, *placeholders)
 
     assert [name for name in names if f"`{name}`" not in MANUAL] == []

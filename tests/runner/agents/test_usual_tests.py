@@ -3,7 +3,8 @@
 import pytest
 
 from bot.runner.agents.accepted_tests import add_accepted_commands
-from bot.runner.agents.profiles import RepositorySteps, load_profile, locate_accepted_tests
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import load_profile, locate_accepted_tests
 from bot.toolchains.project_command import place_in_root
 
 PROFILES = """

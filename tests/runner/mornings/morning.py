@@ -26,7 +26,7 @@ from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import PROFILE, STILL_S, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule
 from bot.lab.sandbox.model.records import MERGE_METHODS
-from bot.runner.agents.profiles import RepositorySteps
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
 from bot.state.feature_tables.attempts import get_profile_account

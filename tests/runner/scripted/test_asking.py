@@ -35,6 +35,7 @@ class ScriptedReviewer:
         job = LaunchJob(author, "acme/api", folder, folder, folder, folder / "log", {}, {"ECOS_TOKEN": "of-the-issue"})
         monkeypatch.setattr(CommitTester, "check_out", lambda *_: nullcontext((None, job)))
         monkeypatch.setattr(job_module, "read_change", returning(ReviewedChange("work", "base", f"+key = {TOKEN}")))
+        monkeypatch.setattr(job_module, "copy_without_message", returning("copy"))
         monkeypatch.setattr(job_module, "reset_agent_files", returning(["web/CLAUDE.md"]))
         monkeypatch.setattr(job_module, "count_lines", returning({"a.py": 3}))
 

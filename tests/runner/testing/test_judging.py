@@ -7,7 +7,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.runner.agents.profiles import AgentLaunchProfile, SharedPaths
+from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.libraries.private import GitDependencies
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.testing import judging

@@ -22,12 +22,8 @@ from bot.features.preflight.report import BaseTest, CommandSearch, SearchRequest
 from bot.features.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.launch import gather_secrets
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    RepositorySteps,
-    load_accepted_tests,
-    locate_accepted_tests,
-)
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
 from bot.runner.testing.base_results import (

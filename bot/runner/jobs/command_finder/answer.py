@@ -8,7 +8,7 @@ from typing import Annotated
 import msgspec
 
 from bot.config.variables import is_credential
-from bot.runner.agents.profiles import PLACEHOLDER_PATTERN, RepositorySteps
+from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.plain import to_plain_line

@@ -16,7 +16,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import TOGETHER
 from bot.lab.runs.lab import shop
 from bot.lab.runs.scripts import Step
-from bot.runner.agents.profiles import RepositorySteps
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import open_machine
