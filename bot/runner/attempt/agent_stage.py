@@ -129,6 +129,9 @@ class AgentStage:
         if agent_exit.kind == "crashed":
             detail = f"{agent_exit.detail}, and {result.detail}"
             return result._replace(ending=AgentAttemptEnding.CRASHED, detail=detail)
+        if is_idle and self._has_remarks and not self._summary.read_text(self._job.turn):
+            # Plain output has what tools printed, so it is never posted. The next prompt has this detail.
+            result = result._replace(detail=f"{result.detail}, and no answer was in the summary's file or marks")
         return await self._give_up(workspace, result) if must_ask else result
 
     async def _give_up(self, workspace: Workspace, result: AttemptResult) -> AttemptResult:

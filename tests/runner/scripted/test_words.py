@@ -149,3 +149,11 @@ async def test_question_says_that_the_tests_fail_although_the_agent_calls_them_r
 
     (asked,) = (request for request in attempt.requests if isinstance(request, Ask))
     assert "the tests still fail" in asked.question
+
+
+async def test_next_agent_learns_that_no_answer_to_the_remark_was_found(attempt):
+    attempt.workspace.begin_at("tip")
+
+    await attempt.run("-", **REMARK)
+
+    assert "no answer was in the summary's file" in attempt.files.read_saved_attempt().failure
