@@ -183,6 +183,14 @@ class IssueAtWork:
 
 
 @dataclass(frozen=True, slots=True)
+class EarlierWish:
+    """A wish to which a new one may refer."""
+
+    words: str
+    your_reply: str
+
+
+@dataclass(frozen=True, slots=True)
 class SplitInstructions:
     """The instructions that a person wrote after ``/ecos split``, with the proposal that they refer to."""
 
@@ -193,6 +201,8 @@ class SplitInstructions:
     """The keys of the issues that are unticked in the open proposal."""
     issues_at_work: tuple[IssueAtWork, ...] = ()
     """The issues that the planner may send the words to, if they are a wish for a plan at work."""
+    earlier_wishes: tuple[EarlierWish, ...] = ()
+    """The oldest first."""
 
 
 class LookupKind(StrEnum):

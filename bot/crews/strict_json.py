@@ -35,6 +35,7 @@ _OPTIONAL_KEYS = (
     "is_manual",
     "passages",
     "issues_at_work",
+    "earlier_wishes",
     *WISH_FIELDS,
 )
 """The keys that may be missing, and that a brief contains only where they have a value.

@@ -44,7 +44,9 @@ from bot.vocabulary import Permission, UserId
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
-_REPAIR_CONFIRMATION = "The repair is requested. An agent will add a commit, and `ecos brief` says if none can start."
+_REPAIR_CONFIRMATION = (
+    "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start."
+)
 """The bot has no words for this, since a reaction confirms the command in a thread."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 

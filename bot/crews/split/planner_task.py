@@ -62,6 +62,7 @@ def describe_wish(wish: SplitInstructions) -> dict[str, object]:
     if wish.issues_at_work:
         rows = map(asdict, wish.issues_at_work)
         data["issues_at_work"] = [{name: value for name, value in row.items() if name != "id"} for row in rows]
+        data["earlier_wishes"] = wish.earlier_wishes
     return data
 
 

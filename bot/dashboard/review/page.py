@@ -94,7 +94,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         add_branches(fetches, plan, viewer, request),
         describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
     )
-    teller = StoryTeller(viewer, parts)
+    teller = StoryTeller(viewer, parts, listing.comments if judged else None)
     for pull, row in rows.items():
         await teller.add_stories(row, pull)
         fit_proofs(row)

@@ -3,6 +3,7 @@
 import re
 from urllib.parse import quote
 
+from bot.api.comments import strip_repair_command
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.review.rows import IssueRow, PullRow, find_named_item
@@ -10,19 +11,22 @@ from bot.dashboard.review.story_data import CriterionRow, QuestionRow, ReplyRow,
 from bot.dashboard.runs.access import TRANSCRIPT_PERMISSION, may_read_all_code
 from bot.dashboard.submitting import format_item_path
 from bot.features.checks.issue_review import read_text
+from bot.features.merging.comments.report import CommentReport
 from bot.features.runs.repair_triggers import build_request_trigger, list_repair_triggers
 from bot.features.runs.verdicts.rule import VerdictCause
 from bot.frozen import replace
+from bot.github.own.seal import find_seal
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
 from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.feature_tables.repairs import (
+    RepairReason,
     find_issue_for_repair,
     list_open_repair_requests,
     list_repair_causes,
@@ -44,7 +48,8 @@ _SMALL_PRINT = re.compile(r"^<sub>(.*)</sub>\r?$", re.MULTILINE)
 class StoryTeller:
     """Tells the stories of one response, which share its room for text."""
 
-    def __init__(self, viewer: Viewer, parts: BotParts) -> None:
+    def __init__(self, viewer: Viewer, parts: BotParts, report: CommentReport | None) -> None:
+        self._comments = report.comments if report else ()
         self._viewer = viewer
         self._parts = parts
         self._used_chars = 0
@@ -59,6 +64,8 @@ class StoryTeller:
             of_pull = (delivery for delivery in deliveries if delivery.pull == pull)
             for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
                 delivery_row.requests = await self._describe_requests([*delivery.triggers], pull)
+                token = _find_repair_token(delivery, issue, self._viewer.audience.state)
+                delivery_row.requests = self._add_comments(delivery_row.requests, token)
             if not may_read_output:
                 _withhold_test_output(issue_row)
 
@@ -67,6 +74,8 @@ class StoryTeller:
     ) -> Story:
         state = self._viewer.audience.state
         body = read_text(state.items[issue].body, self._viewer.audience)
+        seal = find_seal(body)
+        body = seal.strip_seal() if seal else body
         asked = _SMALL_PRINT.sub(r"\1", strip_hidden_text(strip_sections(body))).strip()
         commit, answers = _find_newest_review(issue_row) if pull_row.may_read_code else (None, {})
         files_url = f"{self._parts.pages}/{pull_row.item.repository}/blob/{commit}"
@@ -93,13 +102,14 @@ class StoryTeller:
             ),
             questions=[self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())],
             replies=[
-                await self._describe_reply(reply.attempt, pull)
+                await self._describe_reply(reply.attempt, issue, pull)
                 for reply in list_replies(pull, state)
                 if reply.issue == issue
             ],
             requests_in_repair=await self._describe_requests(in_repair, pull),
             waiting_requests=await self._describe_requests(waiting, pull),
             attempts=attempts,
+            profiles=[*dict.fromkeys(attempt.profile for attempt in run.attempts)] if run else [],
             transcript_url=f"/runs/{format_item_path(self._viewer, issue)}/transcript" if has_transcript else None,
         )
 
@@ -125,13 +135,35 @@ class StoryTeller:
             answer=self._read_words(answer.text if answer else None),
         )
 
-    async def _describe_reply(self, attempt: AgentAttempt, pull: IssueId) -> ReplyRow:
+    async def _describe_reply(self, attempt: AgentAttempt, issue: IssueId, pull: IssueId) -> ReplyRow:
         remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
+        state = self._viewer.audience.state
+        deliveries = (delivery for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()) if delivery.pull == pull)
         return ReplyRow(
-            remarks=await self._describe_requests(remarks, pull),
+            commits_before=sum(_find_repair_token(delivery, issue, state) <= attempt.token for delivery in deliveries),
+            remarks=self._add_comments(await self._describe_requests(remarks, pull), attempt.token),
             by=attempt.profile,
             text=self._read_words(attempt.words),
         )
+
+    def _add_comments(self, requests: list[RequestRow], token: int) -> list[RequestRow]:
+        """Add the comments that the attempt ``token`` was the first to get. They replace a request without words."""
+        told = {strip_repair_command(request.text or "").strip() for request in requests}
+        comments = [
+            RequestRow(
+                reason=RepairReason.ASKED.value,
+                by=comment.login,
+                at=format_iso_time(comment.at),
+                text=self._fit_text(comment.text),
+                is_withheld=False,
+                place="",
+                review_anchor="",
+            )
+            for comment in self._comments
+            if token in comment.first_read_by and strip_repair_command(comment.text) not in told
+        ]
+        worded = (row for row in requests if row.text != "" or row.is_withheld or row.reason != RepairReason.ASKED)
+        return [*comments, *worded] if comments else requests
 
     async def _describe_requests(self, triggers: list[RepairTrigger], pull: IssueId) -> list[RequestRow]:
         rows = []
@@ -172,6 +204,13 @@ class StoryTeller:
         fitted = reveal_hidden_characters(text[: self._max_chars]) + ending
         self._used_chars += len(fitted)
         return fitted
+
+
+def _find_repair_token(delivery: Delivery, issue: IssueId, state: State) -> int:
+    """Return the token of the attempt that made the repair ``delivery``, or 0 if it is none, or too old."""
+    run = AGENT_RUNS.of(state).get(issue)
+    attempts = run.attempts if run and delivery.triggers else ()
+    return max((attempt.token for attempt in attempts if attempt.triggers == delivery.triggers), default=0)
 
 
 def _is_edited_since_work(issue: IssueId, state: State) -> bool:

@@ -46,6 +46,7 @@ class RequestRow:
 class ReplyRow:
     """What an agent answered to remarks for which it changed nothing."""
 
+    commits_before: int
     remarks: list[RequestRow]
     by: str
     text: str | None
@@ -68,5 +69,7 @@ class Story:
     requests_in_repair: list[RequestRow]
     waiting_requests: list[RequestRow]
     attempts: int
+    profiles: list[str]
+    """Those that made the attempts."""
     transcript_url: str | None
     """None if there was no attempt, or the viewer may not read it."""

@@ -1,5 +1,6 @@
 """What people with rights write reaches an agent, or the review and the merge's list show it with a step."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 from bot.cli.plans.review import show_review
 from bot.features.claims.tools.arguments import Ask, Context
 from bot.features.merging.arguments import ListMerge
+from bot.features.runs.arguments import PushedWork
 from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
@@ -220,3 +222,21 @@ def test_words_of_a_refused_repair_and_of_an_approval_are_unanswered_until_an_ag
     assert harness.list_unanswered() == []
     (answer,) = Visitor(harness, "anna").json(harness.review_path)["conversation"]["answered_unchanged"]
     assert sorted(answer["remarks"]) == ["Fine, but rename x.", "Round it.", WORDS, "Why?"]
+
+
+@pytest.mark.slow
+def test_story_has_the_sent_comment_at_its_repair_and_an_earlier_reply_above_that():
+    harness = TalkHarness()
+    harness.do_issue()
+    harness.comment("anna", harness.issue, "/ecos repair Why?")
+    harness.end(harness.start_agent()[0], AgentAttemptEnding.REPLIED, reply="By habit.")
+    harness.comment("anna", harness.issue, "Then use kilos.")
+    harness.comment("anna", harness.issue, "/ecos repair")
+    job, _ = harness.start_agent()
+    pull = harness.get_item_id(harness.join(job, reports=False))
+    pushed = PushedWork(branch=job.joint.branch, commit=harness.world.store.issues[pull].branch.head)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=pushed)
+    harness.settle()
+
+    page = Visitor(harness, "anna").html(harness.review_path)
+    assert re.findall("Why[?]|By habit|use kilos", page) == ["Why?", "By habit", "use kilos"]

@@ -276,3 +276,16 @@ def test_agent_that_split_the_plan_gets_the_wishes_of_those_who_may_start_it(pla
 
     assert asked[1:] == [(agent, False) for agent in agents]
     assert world.list_stages() == ["answered"]
+
+
+def test_answer_to_the_planners_question_comes_with_that_question_as_a_models_words():
+    world = WishHarness((API,), done=1)
+    world.wish(answer(reply="Stored, or only shown?"))
+    world.tell("/ecos repair The second", answer(*world.names))
+
+    [earlier] = world.briefs[1].wish.earlier_wishes
+    assert (earlier.words, earlier.your_reply) == (WISH, "Stored, or only shown?")
+    rows = world.call("terminal", Context(world.issue, MAX_CONTEXT_CHARS))["reviews"]
+    assert {(row["origin"], row["text"]) for row in rows} > {("agent", earlier.your_reply), ("maintainer", WISH)}
+    with_task = world.read_context(world.names[1], "plan_comments")
+    assert (WISH in with_task, earlier.your_reply in with_task) == (True, False)

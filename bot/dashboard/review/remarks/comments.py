@@ -16,7 +16,7 @@ from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant
-from bot.state.feature_tables.replies import list_replies
+from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.escape import unescape_github_text
 from bot.vocabulary import IssueId, IssueRef
 
@@ -105,7 +105,7 @@ def _find_posted_reply(comment: LineComment, pull: IssueId, operator: Caller) ->
         return None
     lines = unescape_github_text(comment.body or "").splitlines()
     quoted = [word for line in lines if line.startswith(">") for word in line[1:].split()]
-    for reply in list_replies(pull, state):
+    for reply in list_standing_replies(pull, state):
         words = operator.get_stored_text(reply.attempt.words)
         if words and words.split() == quoted:
             return reply.attempt.profile, words

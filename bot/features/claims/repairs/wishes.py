@@ -1,16 +1,18 @@
 """Takes a person's wish for a whole plan, and tells agents who else got it. ``features/split/wishes`` routes it."""
 
+from itertools import takewhile
 from typing import ClassVar
 
 from bot.orchestrator.inputs.command_answer import CommandAnswer
 from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.record.text import TextLookup
 from bot.state.feature_tables.wishes import WISHES, Wish, WishNoted, list_wishes
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.state.visibility import may_readers_know
-from bot.vocabulary import IssueId
+from bot.state.visibility import may_readers_know, may_show_code
+from bot.vocabulary import IssueId, RepoId
 
 MAX_WAITING_WISHES = 20
 """How many wishes for one plan may wait for its planner."""
@@ -64,13 +66,23 @@ def describe_other_recipients(wish: Wish, recipient: IssueId, state: State) -> s
     )
 
 
-def add_other_recipients(words: str | None, request_key: str, state: State) -> str | None:
-    """Return the ``words`` of a request for a repair, and who else got them if they are a wish."""
-    paragraphs = (
-        describe_other_recipients(wish, recipient, state)
-        for wishes in WISHES.of(state).values()
+def find_wish_of_request(request_key: str, state: State) -> tuple[IssueId, Wish, IssueId] | None:
+    """Return the plan, the wish and its recipient, if a request for a repair is from a wish."""
+    found = (
+        (plan, wish, recipient)
+        for plan, wishes in WISHES.of(state).items()
         for wish in wishes
         for recipient in wish.recipients
         if format_request_key(wish, recipient) == request_key
     )
-    return words and words + next(paragraphs, "")
+    return next(found, None)
+
+
+def list_earlier_wishes(plan: IssueId, wish: Wish, state: State) -> list[Wish]:
+    return [*takewhile(lambda other: other.key != wish.key, list_wishes(plan, state))]
+
+
+def read_planner_reply(wish: Wish, readers: RepoId, state: State, get_text: TextLookup) -> str:
+    """Return the reply to ``wish``, unless it may describe code that ``readers`` may not see."""
+    may_show = all(may_show_code(state, repo, readers) for repo in wish.sources)
+    return (get_text(wish.reply) or "") if wish.reply and may_show else ""

@@ -2,7 +2,8 @@
 
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
-from bot.features.claims.repairs.wishes import add_other_recipients
+from bot.features.claims.repairs.wishes import describe_other_recipients, find_wish_of_request
+from bot.features.claims.tools.wishes import list_preceding_exchange
 from bot.github.evidence.job_log import clean_output
 from bot.messaging.events.formats import format_timestamp
 from bot.record.text import read_span
@@ -42,13 +43,27 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
             by=wish.by.login,
             origin=passage.origin,
             at=format_timestamp(request.at),
-            text=add_other_recipients(passage.get_readable_text(), request.key, state),
+            text=passage.get_readable_text(),
         )
         if request.issue:
             row["issue"] = str(caller.format_item_name(request.issue))
         if wish.place:
             _add_place(row, wish.place, caller)
         rows.append(row)
+        if row["text"] and (found := find_wish_of_request(request.key, state)):
+            plan, plan_wish, recipient = found
+            row["text"] += describe_other_recipients(plan_wish, recipient, state)
+            rows += (
+                ReviewRow(
+                    pull_request=row["pull_request"],
+                    by=said["by"],
+                    origin=said["origin"],
+                    at=said["at"],
+                    text=said["text"],
+                    is_settled=True,
+                )
+                for said in list_preceding_exchange(caller, plan, plan_wish, recipient)
+            )
     return rows + await _list_settled_remarks(caller, pull)
 
 

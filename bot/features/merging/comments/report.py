@@ -20,7 +20,7 @@ from bot.state.feature_tables.repairs import list_open_repair_requests, takes_re
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses
-from bot.vocabulary import CommentId, Index, IssueId
+from bot.vocabulary import CommentId, Index, Instant, IssueId
 
 MAX_SHOWN_CHARS = 2_000
 
@@ -32,6 +32,7 @@ class JudgedComment:
     thread: IssueId
     id: CommentId
     login: str
+    at: Instant
     text: str
     is_unanswered: bool
     is_sent: bool
@@ -100,6 +101,7 @@ def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: St
             thread=thread.item,
             id=comment.id,
             login=comment.by.login,
+            at=comment.at,
             text=text if len(text) <= MAX_SHOWN_CHARS else f"{text[:MAX_SHOWN_CHARS]}…",
             is_unanswered=bool(missed) or _is_pull_without_runner(thread),
             is_sent=is_sent,

@@ -3,7 +3,8 @@
 from dataclasses import dataclass, replace
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_REPLY_LENGTH, IssueAtWork, Proposal
+from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
+from bot.features.claims.repairs.wishes import list_earlier_wishes, read_planner_reply
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split.flaws import ProposalFlaw
@@ -16,6 +17,7 @@ from bot.features.split.wishes.steps import address_wish, hand_over
 from bot.features.split.wishes.watcher import fetch_permitted_repos
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
+from bot.record.text import read_span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import list_standing_deliveries
 from bot.state.feature_tables.wishes import Wish, WishStage
@@ -25,6 +27,7 @@ from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, TextId
 from bot.work.wishes import find_pull_for_wish, list_open_issues
 
+MAX_EARLIER_WISHES = 3
 MAX_CHARS_PER_TEXT = 1_500
 MAX_CHARS_OF_ISSUES = 30_000
 """What the tasks and summaries of all issues may take of the planner's prompt."""
@@ -65,7 +68,14 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
             summary=truncate_line(strip_hidden_text("\n\n".join(summaries)), room),
         )
         rows.append(row)
-    instructions = replace(brief.wish, issues_at_work=tuple(rows))
+    earlier = tuple(
+        EarlierWish(
+            words=truncate_line(strip_hidden_text(read_span(other.words, audience.words)), MAX_CHARS_PER_TEXT),
+            your_reply=read_planner_reply(other, brief.target.repo, state, audience.words),
+        )
+        for other in list_earlier_wishes(brief.target, wish, state)[-MAX_EARLIER_WISHES:]
+    )
+    instructions = replace(brief.wish, issues_at_work=tuple(rows), earlier_wishes=earlier)
     if not brief.text.strip():
         plan_title, _ = await lookups.attribute_title_and_body(brief.target)
         brief = replace(brief, text=plan_title.get_readable_text() or "")
@@ -109,6 +119,7 @@ async def build_answer_step(
         # The answer builds on a proposal that was approved or rejected meanwhile.
         return WishAdvanced(plan, wish, replace(wish, stage=WishStage.WAITING))
     shown_repos = {*lookups.code_tools.seen_texts, *(cited.item.repo for cited in draft.stands)}
+    shown_repos.update(repo for earlier in list_earlier_wishes(plan, wish, state) for repo in earlier.sources)
     answered = replace(
         address_wish(wish, answer.concerned, permitted, state),
         stage=WishStage.PROPOSED if answer.proposes_issues else WishStage.ANSWERED,

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import ClassVar
 
-from bot.features.claims.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused
+from bot.features.claims.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.split.wishes.inbounds import WishAdvanced, WishSubmitted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -13,7 +13,6 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import read_span
 from bot.state.feature_tables.wishes import Wish, WishNoted, list_wishes
-from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
@@ -54,16 +53,11 @@ def describe_wishes(plan: IssueId, audience: Audience, language: Language) -> li
             text=words,
             stage=wish.stage.value,
             outcome=strip_markdown(_render_outcome(wish, audience, language)),
-            planner_reply=_read_reply(plan, wish, audience),
+            planner_reply=read_planner_reply(wish, plan.repo, audience.state, audience.words),
         )
         for wish in list_wishes(plan, audience.state)
         if (words := read_span(wish.words, audience.words))
     ]
-
-
-def _read_reply(plan: IssueId, wish: Wish, audience: Audience) -> str:
-    may_show = all(may_show_code(audience.state, repo, plan.repo) for repo in wish.sources)
-    return (audience.words(wish.reply) or "") if wish.reply and may_show else ""
 
 
 def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markdown:
@@ -87,7 +81,7 @@ def _render_report(report: WishReported, audience: Audience) -> str:
     return TEXTS[audience.language].report(
         words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
         outcome=_render_outcome(wish, audience, audience.language),
-        lines=_read_reply(report.item, wish, audience).splitlines(),
+        lines=read_planner_reply(wish, report.item.repo, audience.state, audience.words).splitlines(),
     )
 
 
