@@ -335,7 +335,7 @@ async def test_runners_agent_gets_no_plan_file_whose_code_its_issues_readers_may
     monkeypatch.setattr(context, "read_full_text", lambda *_: "The plan")
     harness = AccessHarness(build_state(*build_agent_rows(), trust=TRUST))
     caller = await harness.build_caller(replace(AGENT_GRANT, only=own))
-    collector = context._ContextCollector(caller, with_untrusted=False)
+    collector = context._ContextCollector(caller, with_untrusted=False, handover=None)
     assert bool(collector.read_full_text(other, {"text": "A body"})) is is_given
 
 
@@ -347,7 +347,7 @@ async def test_status_and_context_name_no_linked_item_that_is_hidden_from_the_ag
     monkeypatch.setattr(context._ContextCollector, "_fetch_comments", AsyncMock(return_value=()))
     monkeypatch.setattr(context, "add_pull_report_to_context", AsyncMock(return_value={}))
     read_sessions = AsyncMock(return_value={"sessions": [], "session_notes": []})
-    for report in (report_item_status, partial(context.build_context_report, read_sessions)):
+    for report in (report_item_status, partial(context.build_context_report, read_sessions, None)):
         assert ("acme/api" in str(await report(await harness.build_caller(), Context("acme/web#1")))) is is_shown
 
 

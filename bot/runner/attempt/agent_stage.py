@@ -83,9 +83,10 @@ class AgentStage:
         """Return a result if the agent has replied or asked, or if it calls work finished that it has put aside."""
         has_finished = agent_exit.kind == "exited"
         words = self._summary.read_text(self._job.turn)
+        if clean_words := self._clean_words(workspace, words):
+            add_to_log(self._files.log, f"--- its summary:\n{clean_words}")
+            self._files.update_attempt(last_words=clean_words)
         if has_finished:
-            if words:
-                self._files.update_attempt(last_words=self._clean_words(workspace, words))
             if returned := await self._return_shelved_work(workspace, words):
                 return returned
             if self._job.turn and workspace.get_intent(self._job.turn).title:
@@ -199,7 +200,6 @@ class AgentStage:
             return await self._give_up(workspace, result) if must_ask else result
         words = await add_unpublished_list(self._parts, self._job, workspace, words)
         reply = self._clean_words(workspace, words)
-        add_to_log(self._files.log, f"--- its reply:\n{reply}")
         self._files.update_attempt(before="", misses_edit=False, reply=reply)
         self._summary.begin_turn(self._job.turn)  # The reply must not become the summary of a merge too.
         return await self.finish_reply(workspace, context)
@@ -291,12 +291,13 @@ class AgentStage:
         """Record whether the last agent left its work unfinished, and return a result if the next attempt
         must continue it.
 
-        That is so after an agent that changed something and broke off, unless no attempt is left.
+        That is so after an agent that changed something and broke off, unless no attempt and no fallback is left.
         """
         saved = self._files.read_saved_attempt()
         # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
         self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
-        if saved.error and has_changed and (self._job.has_fallback or not self._is_last_attempt):
+        is_for_fallback = self._job.has_fallback and (has_changed or saved.broke_off)
+        if saved.error and (is_for_fallback or (has_changed and not self._is_last_attempt)):
             return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None

@@ -8,7 +8,6 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.pin_arguments import PassedTests
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
-from bot.runner.agents.log import TAIL_CHARACTERS, add_to_log
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.pin_repair import try_repaired_pins
@@ -124,7 +123,7 @@ class WorkJudge:
             has_work = changes.edited or job.number in workspace.joined_issues
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
             await self._claim.ensure_still_valid()  # it may have asked a question
-            return self._report_no_change()
+            return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
         try:
             if job.joint and await workspace.rebase_onto_newest_tip():
                 return None
@@ -192,17 +191,6 @@ class WorkJudge:
         """Return whether only a dependency has changed, and no agent has worked since the last report."""
         has_agent_worked = changes.edited or bool(self._files.read_saved_attempt().text_digest)
         return self._job.needs_repair == ("dependency-changed",) and not has_agent_worked
-
-    def _report_no_change(self) -> AttemptResult:
-        """Return the result for an agent that changed nothing.
-
-        The agent's summary, which may say why, goes into the log.
-        """
-        summary = self._parts.get_agent_summary(self._job).read_text(self._job.turn)
-        summary = self._parts.gather_secrets(self._job).mask(summary)[:TAIL_CHARACTERS]
-        if summary:
-            add_to_log(self._files.log, f"--- its summary:\n{summary}")
-        return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
 
     async def _gather_evidence(
         self, workspace: Workspace, unpublished: tuple[UnpublishedChange, ...], passed: PassedWork

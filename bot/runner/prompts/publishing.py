@@ -8,8 +8,8 @@ from bot.text.agent_reports import SUBJECT_PREFIX, TITLE_PREFIX
 from bot.vocabulary import Language
 
 _SUBJECT_RULE = f"""\
-If you changed files, end the summary with a line "{SUBJECT_PREFIX} ...", of at most 72 characters and without an
-issue's number. Give it the project's form: see its rules for contributors and agents, and `git log`."""
+If you changed files, add to the summary a line "{SUBJECT_PREFIX} ...", of at most 72 characters and without an
+issue's number. Give it the project's form: see `git log`, and any rules for contributors and agents."""
 _JOINT_TITLE_RULE = f"""\
 Add a line "{TITLE_PREFIX} ..." in the same form, for all that the plan changes in this repository."""
 _REPAIR_TITLE_RULE = f"""\

@@ -55,7 +55,7 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 
 Before you exit, write a short summary for the reviewer, in the language of the issue: what changed and why,
 and your doubts, such as what you left out or could not test.
-Cover {scope}, also what earlier attempts did. It is quoted on the pull request.
+Cover {scope}. It is quoted on the pull request.
 Write it to the file `{summary_file}`. If you may not write outside the current folder,
 put it into your final message instead, between a line "{begins}" and a line "{ends}".
 {names}
@@ -176,7 +176,9 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         repository=situation.item.partition("#")[0],
         goal=_describe_goal(situation),
         tests=_describe_tests(situation),
-        scope="this repair" if situation.turn else "the whole change",
+        scope="only this repair, with all its attempts"
+        if situation.turn
+        else "the whole change, also what earlier attempts did",
         summary_file=situation.summary_file,
         question=QUESTION_PREFIX,
         no_change=NO_CHANGE_PREFIX,

@@ -389,3 +389,15 @@ async def test_rebase_leaves_out_a_clean_merge_commit_and_refuses_one_with_edits
 
         await checkout.git("fetch")
         assert "Merge" not in await checkout.git("log", "origin/main", "--format=%s")
+
+
+@pytest.mark.slow
+async def test_commit_that_two_repositories_share_is_found_in_both(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.propose("work", "Abcde")
+        shared = (await checkout.git("rev-parse", "HEAD")).strip()
+
+        await checkout.git("push", lab.build_person_url("web"), "work")
+
+        assert (await checkout.api(f"/commits/{shared}/check-runs")).status_code == 200

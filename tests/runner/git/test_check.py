@@ -10,11 +10,17 @@ from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.push_errors import ContentRefused
 from bot.text.secrets import SecretScanner
-from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
+from tests.runner.git.origin import (
+    UNKNOWN_TOKEN,
+    FakeGitOrigin,
+    commit_files,
+    publish_workspace,
+    run_git_command,
+    write_files,
+)
 
 pytestmark = pytest.mark.anyio
 KEY = "made-up-7c41d09e5b"
-UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
 """A made-up secret that only its form gives away."""
 MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
 

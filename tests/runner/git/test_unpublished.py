@@ -15,8 +15,14 @@ from bot.runner.git.unpublished.shelved import has_change
 from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.git.work_folder import Copy
 from bot.vocabulary import IssueRef, Language, RepoName
-from tests.runner.git.origin import FakeGitOrigin, commit_files, publish_workspace, run_git_command, write_files
-from tests.runner.git.test_check import UNKNOWN_TOKEN
+from tests.runner.git.origin import (
+    UNKNOWN_TOKEN,
+    FakeGitOrigin,
+    commit_files,
+    publish_workspace,
+    run_git_command,
+    write_files,
+)
 
 pytestmark = pytest.mark.anyio
 STASHED = UnpublishedChange("a.txt", Why.STASHED)

@@ -16,7 +16,7 @@ from bot.runner.publishing.description import (
 )
 from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title, render_pull_title
 from bot.text.agent_reports import split_off_names
-from tests.runner.test_delivery import JOB
+from tests.runner.scripted.attempt import JOB
 
 
 @pytest.mark.parametrize(

@@ -132,6 +132,13 @@ async def test_work_stays_unfinished_until_an_agent_changes_it_and_finishes(atte
     assert (await attempt.run(turn, token=11)).broke_off is broke_off
 
 
+@pytest.mark.parametrize(("has_fallback", "ending"), [(False, "pull-request"), (True, "crashed")])
+async def test_work_of_an_agent_that_keeps_crashing_waits_for_a_fallback(attempt, has_fallback, ending):
+    await attempt.run("work crashed")
+
+    assert (await attempt.run("- crashed", token=11, has_fallback=has_fallback)).ending == ending
+
+
 async def test_restarted_runner_does_not_push_what_an_interrupted_agent_has_left(attempt):
     attempt.files.save_attempt(SavedAttempt(10, "judge", before="base", error="it crashed"))
     attempt.workspace.record.commit = "work"

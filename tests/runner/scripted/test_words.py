@@ -157,3 +157,11 @@ async def test_next_agent_learns_that_no_answer_to_the_remark_was_found(attempt)
     await attempt.run("-", **REMARK)
 
     assert "no answer was in the summary's file" in attempt.files.read_saved_attempt().failure
+
+
+async def test_summary_of_work_that_fails_is_in_the_log(attempt):
+    attempt.repository.runs = {"red": "+a -b"}
+
+    await attempt.run(f"red exited I doubt the rounding. {TOKEN}")
+
+    assert "I doubt the rounding. ***" in attempt.files.log.read_text("utf-8")

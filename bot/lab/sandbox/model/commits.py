@@ -124,7 +124,11 @@ def found(store: Store, repo: Repository, ref: str) -> Commit | None:
         empty = Commit(ref, None, repo.id, repo.default_branch, Map(), "", Stamp(repo.owner, repo.created_at))
         return store.commits.get(empty.sha, empty)
     known = store.commits.get(store.tips.get(Ref(repo.id, ref), ref))
-    return known if known is not None and known.repo == repo.id else None
+    if known is None or known.repo == repo.id:
+        return known
+    # Repositories from one template or origin share commits, and the store holds each only once.
+    tips = (sha for branch, sha in store.tips.items() if branch.repo == repo.id)
+    return replace(known, repo=repo.id) if any(known.sha in ancestry(store, sha) for sha in tips) else None
 
 
 def changes(store: Store, before: str | None, after: str) -> dict[str, FileStatus]:
