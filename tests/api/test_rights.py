@@ -339,13 +339,18 @@ async def test_runners_agent_gets_no_plan_file_whose_code_its_issues_readers_may
     assert bool(collector.read_full_text(other, {"text": "A body"})) is is_given
 
 
+async def add_no_reviews(report, *_):
+    report["reviews"] = []
+    return {}
+
+
 @pytest.mark.parametrize(("own", "is_shown"), [((), True), ((WEB_NAME,), False)])
 async def test_status_and_context_name_no_linked_item_that_is_hidden_from_the_agent(monkeypatch, own, is_shown):
     state = add_link(build_state(*build_agent_rows(*own), trust=TRUST), PULL, Relation.CLOSES, WEB_ISSUE)
     harness = AccessHarness(state)
     harness.access.labels.fetch_names = AsyncMock(return_value=[])
     monkeypatch.setattr(context._ContextCollector, "_fetch_comments", AsyncMock(return_value=()))
-    monkeypatch.setattr(context, "add_pull_report_to_context", AsyncMock(return_value={}))
+    monkeypatch.setattr(context, "add_pull_report_to_context", add_no_reviews)
     read_sessions = AsyncMock(return_value={"sessions": [], "session_notes": []})
     for report in (report_item_status, partial(context.build_context_report, read_sessions, None)):
         assert ("acme/api" in str(await report(await harness.build_caller(), Context("acme/web#1")))) is is_shown

@@ -1,4 +1,4 @@
-"""Gives a pull request the title that the agent of a repair proposes."""
+"""Gives a pull request the title that a later agent proposes: that of a repair, or of an issue that joins it."""
 
 from dataclasses import dataclass
 
@@ -27,11 +27,12 @@ class NewTitle:
 async def find_new_title(
     parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport
 ) -> NewTitle | None:
-    """Return the title that this repair proposes, if it is new. Raises Outage."""
+    """Return the title that this attempt proposes, if it is new. Raises Outage."""
     title = clean_name(sanitize_text(parts, job, workspace, workspace.get_intent(job.turn).title))
-    if not (title and job.turn and job.pull_request):
+    number = job.pull_request if job.turn else job.joint and job.joint.pull_request
+    if not (title and number):
         return None
-    pull = IssueRef(workspace.ref.repo, job.pull_request)
+    pull = IssueRef(workspace.ref.repo, number)
     shown = await parts.pulls.read_texts(pull)
     if shown.title == title:
         return None

@@ -14,6 +14,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
 UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
+"""A made-up secret that only its form gives away."""
 TOKEN = "the-token-of-the-user"
 REPO = RepoName("acme", "api")
 ISOLATED_GIT_ENVIRONMENT = {**os.environ, "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}

@@ -21,7 +21,6 @@ from tests.runner.git.origin import (
 
 pytestmark = pytest.mark.anyio
 KEY = "made-up-7c41d09e5b"
-"""A made-up secret that only its form gives away."""
 MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
 
 

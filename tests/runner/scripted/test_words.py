@@ -1,11 +1,16 @@
 """What becomes of the words of an agent that has changed nothing."""
 
+from unittest.mock import AsyncMock
+
 import pytest
 
 from bot.features.claims.tools.arguments import Ask
+from bot.features.runs.arguments import JointBranchTarget
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import FailureSignature, may_be_outage
 from bot.runner.folder import SavedAttempt
+from bot.runner.github.pulls import PullTexts
+from bot.runner.publishing.names import mark_own_title
 from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
@@ -165,3 +170,16 @@ async def test_summary_of_work_that_fails_is_in_the_log(attempt):
     await attempt.run(f"red exited I doubt the rounding. {TOKEN}")
 
     assert "I doubt the rounding. ***" in attempt.files.log.read_text("utf-8")
+
+
+@pytest.mark.parametrize(("shown", "written"), [("feat: add has", ["feat: add has and remove"]), ("By a person", [])])
+async def test_issue_that_joins_later_renames_the_pull_request_unless_a_person_has(attempt, shown, written):
+    pulls = attempt.repository.parts.pulls
+    pulls.was_closed_unmerged = returning(value=False)
+    pulls.read_texts = returning(PullTexts(title=shown, body=mark_own_title("", "feat: add has")))
+    pulls.write_description = AsyncMock()
+    joint = JointBranchTarget(branch="ecos/plan", pull_request=2)
+
+    await attempt.run("work exited PULL REQUEST TITLE: feat: add has and remove", joint=joint)
+
+    assert [call.kwargs["title"] for call in pulls.write_description.call_args_list] == written
