@@ -72,7 +72,7 @@ def _answer_wish(prompt: str) -> dict[str, object]:
 
 def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
     """Change the files for an issue or its repair, and return the summary."""
-    if "\nCover this repair" in prompt:
+    if "\nCover only this repair" in prompt:
         return _repair_work(issue, _read_section(prompt, "Reviews"))
     if issue is None:
         return _write_note(_read_section(prompt, "The issue"))
