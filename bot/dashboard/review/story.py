@@ -143,7 +143,7 @@ class StoryTeller:
             commits_before=sum(_find_repair_token(delivery, issue, state) <= attempt.token for delivery in deliveries),
             remarks=self._add_comments(await self._describe_requests(remarks, pull), attempt.token),
             by=attempt.profile,
-            text=self._read_words(attempt.words),
+            text=self._read_words(attempt.reply),
         )
 
     def _add_comments(self, requests: list[RequestRow], token: int) -> list[RequestRow]:

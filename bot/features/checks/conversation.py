@@ -86,7 +86,7 @@ def _describe_reply(
         item=name_item(reply.issue, audience),
         pull_request=name_item(pull, audience),
         remarks=[*dict.fromkeys(filter(None, visible))],
-        agent_reply=strip_invisible_characters(read_text(reply.attempt.words, audience)),
+        agent_reply=strip_invisible_characters(read_text(reply.attempt.reply, audience)),
         command=format_sending_command(reply.issue if reply.issue.repo == pull.repo else pull, audience),
     )
 

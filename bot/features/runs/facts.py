@@ -323,7 +323,7 @@ def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instan
             estimated=fact.estimated,
             broke_off=fact.broke_off,
             set_up_fault=fact.set_up_fault,
-            words=fact.reply,
+            reply=fact.reply,
         )
         if attempt.token == fact.token
         else attempt

@@ -156,7 +156,7 @@ class AgentAttempt:
     """The reviews that have ended. They are not part of ``time`` and ``cost``."""
     triggers: tuple[RepairTrigger, ...] = ()
     """What a repair turn was started for."""
-    words: TextId | None = None
+    reply: TextId | None = None
     """The agent's reply to the remarks in ``triggers``, if it changed nothing for them."""
 
 

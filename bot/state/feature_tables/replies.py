@@ -11,7 +11,7 @@ from bot.vocabulary import IssueId
 
 
 class AgentReply(NamedTuple):
-    """A repair of ``issue`` that changed nothing. The ``words`` of ``attempt`` answer its ``triggers``."""
+    """A repair of ``issue`` that changed nothing. The ``reply`` of ``attempt`` answers its ``triggers``."""
 
     issue: IssueId
     attempt: AgentAttempt
@@ -24,7 +24,7 @@ def list_replies(pull: IssueId, state: State) -> list[AgentReply]:
         for issue in list_issues_closed_by(pull, state)
         if (run := AGENT_RUNS.of(state).get(issue))
         for attempt in run.attempts
-        if attempt.words and attempt.began >= state.items[pull].created_at - MAX_CLOCK_SKEW_MS
+        if attempt.reply and attempt.began >= state.items[pull].created_at - MAX_CLOCK_SKEW_MS
     )
     return sorted(replies, key=lambda reply: reply.attempt.token)
 
@@ -39,5 +39,5 @@ def _was_changed_since(reply: AgentReply, state: State) -> bool:
     return any(
         attempt.token > reply.attempt.token and not REMARK_REASONS.isdisjoint(attempt.repairs)
         for attempt in AGENT_RUNS.of(state)[reply.issue].attempts
-        if attempt.ending is AgentAttemptEnding.PULL_REQUEST and not (attempt.words or attempt.broke_off)
+        if attempt.ending is AgentAttemptEnding.PULL_REQUEST and not (attempt.reply or attempt.broke_off)
     )

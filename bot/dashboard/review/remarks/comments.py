@@ -106,7 +106,7 @@ def _find_posted_reply(comment: LineComment, pull: IssueId, operator: Caller) ->
     lines = unescape_github_text(comment.body or "").splitlines()
     quoted = [word for line in lines if line.startswith(">") for word in line[1:].split()]
     for reply in list_standing_replies(pull, state):
-        words = operator.get_stored_text(reply.attempt.words)
+        words = operator.get_stored_text(reply.attempt.reply)
         if words and words.split() == quoted:
             return reply.attempt.profile, words
     return None

@@ -71,7 +71,7 @@ async def _list_settled_remarks(caller: Caller, pull: IssueId) -> list[ReviewRow
     """Return the last replies and their remarks, the newest first, since a new remark may refer to them."""
     rows = []
     for _, attempt in reversed(list_standing_replies(pull, caller.state)[-MAX_EARLIER_REPLIES:]):
-        reply = caller.get_stored_text(attempt.words) if attempt.words else None
+        reply = caller.get_stored_text(attempt.reply) if attempt.reply else None
         texts = [(reply, ClaimHolder(agent=attempt.profile), attempt.ended or attempt.began)]
         texts += [
             (read_span(trigger.wish, caller.get_stored_text), ClaimHolder(login=trigger.login), trigger.at)
