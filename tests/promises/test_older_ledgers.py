@@ -5,6 +5,7 @@ import sqlite3
 import tarfile
 from collections.abc import Iterable
 from contextlib import closing
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -20,7 +21,8 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.fact import PlanEntry
 from bot.state import snapshot
-from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
+from bot.vocabulary import DAY
+from tests.cli.living import LONG_TIMEOUTS, STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, run_ecos_serve
 from tests.promises.older_ledgers_harness import LEDGERS, LEFT, find_losses
 from tests.promises.older_ledgers_harness import data as data
@@ -174,7 +176,9 @@ async def test_unfinished_draft_in_old_ledger_is_completed_and_posted(
     story = STORY.replace("body: The plan of all.", f"body: {json.dumps(PLAN)}")
     async with open_live_sandbox(tmp_path, observer, story) as life:
         life.environment["ECOS_DATA_DIR"] = str(tmp_path / "ledger")
-        async with run_bot_in_sandbox(life) as replica:
+        # The draft has the date on which the ledger was made.
+        timeouts = replace(LONG_TIMEOUTS, loop=replace(LONG_TIMEOUTS.loop, expiry=36_500 * DAY))
+        async with run_bot_in_sandbox(life, timeouts) as replica:
             await wait_until_bot_idle(life, replica)
             (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
         (proposal,) = life.comments()

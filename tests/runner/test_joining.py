@@ -81,7 +81,7 @@ async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_th
     page = lab.open("web", "Show it", f"Depends-On: {table}")
     link = lab.open("web", "Link to it", f"Depends-On: {page}")
     await plan_together(machine, table, page, link)
-    agent = f"{OWN_FILE}; test ! -d ../api || echo exit 1 > ../api/issue-1.txt"
+    agent = f"{OWN_FILE}; test . -ef ../api || echo exit 1 > ../api/issue-1.txt"
     test = "! grep -q shop/web issue-1.txt || grep -q shop/api ../api/issue-1.txt"
 
     assert await machine.run_once(agent, test) == [AgentAttemptEnding.PULL_REQUEST] * 3

@@ -145,7 +145,9 @@ class WorkJudge:
             needs_only_tests = False
         message = build_commit_message(self._parts, job, workspace)
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
-        passed = await self._tester.test_commit(workspace, commit or changes.commit, surroundings)
+        passed = await self._tester.test_commit(
+            workspace, commit or changes.commit, surroundings, is_built=bool(commit)
+        )
         if job.tries_pins and isinstance(passed, PassedWork):
             passed = (
                 await try_repaired_pins(self._parts, job, workspace, commit or changes.commit, surroundings) or passed

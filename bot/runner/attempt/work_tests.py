@@ -109,7 +109,7 @@ class WorkTester:
         return [*list_names(list_known_failures(run))] if run and run.can_be_compared else []
 
     async def test_commit(
-        self, workspace: Workspace, commit: str, surroundings: Surroundings
+        self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool
     ) -> PassedWork | AttemptResult:
         """Test ``commit``, which has the workspace's files, in a fresh checkout. Return a result if that fails."""
         profile = self._parts.profile
@@ -134,7 +134,7 @@ class WorkTester:
             ),
         ).judge()
         run = judgement.run
-        extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace)
+        extra_runs = ExtraRuns(self._commit_tester, target, surroundings, workspace, is_built=is_built)
         if run.has_passed:
             return await self._describe_pass(judgement, extra_runs)
         await self._claim.ensure_still_valid()
@@ -218,10 +218,9 @@ class WorkTester:
 
     async def _find_uncovered_folders(self, extra_runs: ExtraRuns) -> tuple[str, ...]:
         workspace = extra_runs.workspace
-        is_built = extra_runs.target.commit != workspace.commit
         return await read_uncovered_folders(
             git=self._parts.workspaces.get_clone(workspace.remote).git,
-            commit=extra_runs.target.commit if is_built else workspace.published_commit,
+            commit=extra_runs.target.commit if extra_runs.is_built else workspace.published_commit,
             commands=self._parts.profile.test_commands_for(self._job.repository),
         )
 
@@ -231,7 +230,7 @@ class WorkTester:
         if not self._parts.profile.test_commands_for(job.repository):
             return None
         report = run.report_without_failed
-        if extra_runs.target.commit != workspace.commit:
+        if extra_runs.is_built:
             return await WorkChecker(job, extra_runs, extra_runs.target.commit, run, report).check()
         # No commit was built, since GitHub has the work already.
         commit = workspace.published_commit

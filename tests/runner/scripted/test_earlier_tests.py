@@ -82,3 +82,12 @@ async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):
     monkeypatch.setattr(StartFinder, "remove_issue", returning("base"))
     check = await check_work(attempt, {"tip on work": "+a -b"}, ["tip"], turn=1, issue_to_revert=3)
     assert check.outcome == "not-needed"
+
+
+async def test_repair_is_checked_although_the_built_commit_is_the_one_that_the_agent_has_made(attempt, monkeypatch):
+    """With the same subject in the same second, both have one id."""
+    monkeypatch.setattr(attempt.workspace, "build_commit", returning("work"))
+
+    check = await check_work(attempt, {"base on work": "+a -b"}, ["base"], **REPAIR)
+
+    assert check.outcome == "fail"

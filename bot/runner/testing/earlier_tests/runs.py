@@ -27,6 +27,8 @@ class ExtraRuns:
     workspace: Workspace
     workspace_job: LaunchJob | None = None
     """The job that runs commands in the workspace, if the tests pass only there."""
+    is_built: bool = True
+    """Whether ``target`` was built for a push. If not, GitHub has the work already."""
 
     async def run_earlier_tests(self, commit: str) -> SuiteRun | None:
         return await self._try("the earlier tests", self._run(commit))
