@@ -217,13 +217,13 @@ async def test_changed_file_updates_its_existing_issue_after_restoring_an_older_
 async def test_issue_from_a_file_is_a_master_issue_at_once_and_a_split_without_new_work_succeeds(
     tmp_path, capfd, monkeypatch
 ):
-    open_issue, ordinary_issues = writing._open_issue, []
+    open_issue, ordinary_issues = writing.open_issue, []
 
     async def open_and_look(calls, by, file):
         await open_issue(calls, by, file)
         ordinary_issues.append({*calls.replica.state.items} - find_master_issues(calls.replica.state))
 
-    monkeypatch.setattr(writing, "_open_issue", open_and_look)
+    monkeypatch.setattr(writing, "open_issue", open_and_look)
     async with open_shop(tmp_path, capfd) as bench:
         await bench.act(acts.WriteFile, "plan.md", PLAN)
         await bench.split("api:plan.md", "--yes")

@@ -19,7 +19,7 @@ from tests.runner.talk.day import OUTSIDER, PLAN, Day
 
 pytestmark = pytest.mark.anyio
 
-MISHAPS = {"stash half", "stash all", "break tests", "loop", "do nothing"}
+MISHAPS = {"stash half", "stash all", "break tests", "loop", "do nothing", "leave a failure"}
 
 
 def build_story():
@@ -68,7 +68,10 @@ def check_starts(day):
             assert (attempt.ending == "looped") == (start.deed == "loop")
             remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
             assert remarks or not attempt.repairs, f"Nobody has asked for the repair that ended with {start.word}."
-            deed = "break tests" if start.finds_failing_tests and start.deed == "reply" else start.deed
+            # Words are no reply while the workspace has the diff of a failed attempt.
+            asks_about_diff = attempt.ending == "asked" and "## The last attempt" in start.prompt
+            is_unfinished = start.deed == "reply" and (start.finds_failing_tests or asks_about_diff)
+            deed = "leave a failure" if is_unfinished else start.deed
             for remark in set(remarks):
                 deeds_by_remark.setdefault(remark, []).append(deed)
     for deeds in deeds_by_remark.values():
