@@ -12,7 +12,7 @@ from tests.replica.harness import parse_issue_name
 
 
 @pytest.mark.long
-def test_gate_warns_until_the_head_has_passed_without_its_stand_in():
+def test_gate_warns_until_the_head_has_passed_with_its_moved_pin():
     night = play_night([Work("Store")])
     night.issues.append(night.open_issue(Work("Draw", WEB, body=f"Depends on gerivdb/{night.issue}")))
     night.act(acts.WriteFile("anna", parse_issue_name(night.issues[1]).repo, ".github/ecos.yml", "checks: gate"))
@@ -32,7 +32,12 @@ def test_gate_warns_until_the_head_has_passed_without_its_stand_in():
 
     assert read_check() == ("neutral", "Its pin may be too old")
 
+    old_head = branch.head
+    app = parse_issue_name(night.pulls[WEB])
+    night.act(acts.Push("anna", app.repo, app.number, {"uv.lock": "moved"}))
+    branch = night.world.store.issues[night.get_item_id(night.pulls[WEB])].branch
     passed = pins.PassedTests(commit=branch.head, base=branch.base)
-    assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], branch.head, passed))
+    moved = (pins.PinTarget("shop-api", "1.1.0"),)
+    assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], old_head, passed, moved))
     night.wait(30_000)
     assert read_check() == ("success", "All that it depends on is done")
