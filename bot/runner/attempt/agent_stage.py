@@ -148,8 +148,10 @@ class AgentStage:
 
     async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
         """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""
-        may_go_on = not (self._is_last_attempt or QUESTION_PREFIX in words)
-        if not (may_go_on and await workspace.take_return_of_shelved_work(self._job.turn)):
+        if QUESTION_PREFIX in words and not self._has_remarks:
+            return None  # The agent that gets the answer may still bring it back.
+        # The last attempt uses up the return too, so that it costs no later remark a start.
+        if not await workspace.take_return_of_shelved_work(self._job.turn) or self._is_last_attempt:
             return None
         await self._claim.ensure_still_valid()
         return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch")

@@ -8,7 +8,7 @@ from sys import maxsize
 from typing import NamedTuple
 
 from bot.frozen import dataclass
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
 from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
@@ -269,16 +269,21 @@ def list_postponed_requests(pull: IssueId, issue: IssueId, state: State) -> list
     """List the open requests that a repair for ``issue`` leaves to later repairs of ``pull``.
 
     Those are the requests for its other issues. If ``issue`` has one of its own, remarks on the whole pull
-    request wait too: a drop must revert the one repair, and keep the other.
+    request wait too: a drop must revert the one repair, and keep the other. So do those on which another issue has
+    begun, since its workspace has that work.
     """
     others = set(_list_repairable_issues(pull, state)) - {issue}
     requests = list_open_repair_requests(pull, state)
     handed = get_repair_state(pull, state).handed
     is_for_one_issue = bool(others) and any(request.issue == issue for request in requests)
+    begun_by_others = {
+        (reason, at) for other in others for reason, at in _list_begun_causes(other, state) if reason in REMARK_REASONS
+    }
     return [
         request
         for request in requests
         if request.issue in others
+        or (is_for_one_issue and not request.issue and (request.flaw.value, request.at) in begun_by_others)
         or (is_for_one_issue and request.wish and not request.issue and request.key not in handed)
     ]
 
@@ -350,14 +355,19 @@ def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
 
 def _has_failed_repair(issue: IssueId, pull: IssueId, state: State) -> bool:
     """Return whether the last attempt at ``issue`` has failed at a repair that is still needed, and may go on."""
+    begun = _list_begun_causes(issue, state)
+    if not begun or find_open_question(issue, state) or find_intervention_reason(issue, state):
+        return False
+    return any((cause.flaw.value, cause.at) in begun for cause in list_repair_causes(pull, state))
+
+
+def _list_begun_causes(issue: IssueId, state: State) -> set[tuple[str, Instant]]:
+    """Return the reason and the time of each cause of the last attempt at ``issue``, unless that has succeeded."""
     run = AGENT_RUNS.of(state).get(issue)
-    if run is None or not run.attempts or find_open_question(issue, state) or find_intervention_reason(issue, state):
-        return False
-    last = run.attempts[-1]
-    if not last.repairs or last.ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED):
-        return False
-    open_causes = {(cause.flaw.value, cause.at) for cause in list_repair_causes(pull, state)}
-    return any((trigger.reason, trigger.at) in open_causes for trigger in last.triggers)
+    last = run.attempts[-1] if run and run.attempts else None
+    if last is None or last.ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED):
+        return set()
+    return {(trigger.reason, trigger.at) for trigger in last.triggers}
 
 
 def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:

@@ -4,6 +4,7 @@ import pytest
 
 from bot.features.claims.tools import arguments as tools
 from bot.record.clients import AgentAttemptEnding
+from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.runs.joint_harness import JointHarness, get_short_item_name
 
 pytestmark = pytest.mark.slow
@@ -78,3 +79,19 @@ def test_failed_repair_goes_on_with_its_work_before_a_later_remark_on_another_is
     harness.end(failed, AgentAttemptEnding.TESTS_FAILED)
 
     assert harness.job().item == failed.item
+
+
+def test_repair_that_waits_for_an_answer_keeps_its_remark_while_another_issue_goes_ahead():
+    harness, pull = join_three()
+    harness.comment_and_settle("anna", pull, "/ecos repair round it")
+    for _ in range(MAX_REPAIR_TURNS):
+        failed = harness.job()
+        harness.end(failed, AgentAttemptEnding.TESTS_FAILED)
+    harness.comment_and_settle("anna", harness.issues[2], "/ecos repair sort it")
+    other = harness.job()
+    harness.join(other)
+    harness.settle()
+
+    harness.comment_and_settle("anna", get_short_item_name(failed), "Round half to even.")
+
+    assert harness.job().item == failed.item != other.item

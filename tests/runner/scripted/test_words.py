@@ -183,3 +183,13 @@ async def test_issue_that_joins_later_renames_the_pull_request_unless_a_person_h
     await attempt.run("work exited PULL REQUEST TITLE: feat: add has and remove", joint=joint)
 
     assert [call.kwargs["title"] for call in pulls.write_description.call_args_list] == written
+
+
+async def test_stash_that_the_last_attempt_has_listed_costs_the_next_remark_no_start(attempt):
+    attempt.workspace.begin_at("tip")
+    attempt.workspace.take_return_of_shelved_work = AsyncMock(side_effect=[True, False])
+
+    first = await attempt.run("- exited It is right.", is_last=True, **REMARK)
+    second = await attempt.run("- exited It still is.", token=11, **REMARK)
+
+    assert (first.ending, second.ending) == ("replied", "replied")
