@@ -38,8 +38,8 @@ class Night:
     def begin_after(self, owner, method):
         original = getattr(owner, method)
 
-        async def run_and_sleep(*arguments):
-            result = await original(*arguments)
+        async def run_and_sleep(*arguments, **options):
+            result = await original(*arguments, **options)
             self.reason = NOT_READ_REASON
             return result
 

@@ -25,7 +25,7 @@ async def check_attempt(folder: Path, settings: Path) -> None:
         lab.person.merges = False
         base = lab.act(acts.WriteFile(USER, RepoName(OWNER, "api"), "list.txt", "a\nb\n")).content
         issue = lab.open("api", "Déployer la liste")
-        lab.scripts.set(issue, Step(write=WORK, commit="Try something"))
+        lab.scripts.set(issue, Step(write=WORK, commit="Déplier la liste"))
         await lab.stage.rest()
 
         async with lab.runner("--once", machine="Zoé's 計画", GIT_CONFIG_GLOBAL=str(settings)) as runner:
@@ -43,7 +43,7 @@ async def check_attempt(folder: Path, settings: Path) -> None:
             "docs/mes idées.md": "計画\n".encode(),
         }
         signature = lab.git.git.run(commit.repo, "log", "-1", "--format=%an: %s", commit.sha)
-        assert signature.decode().strip() == "Zoé: Déployer la liste"
+        assert signature.decode().strip() == "Zoé: Déplier la liste"
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")

@@ -54,7 +54,7 @@ PULL = find_shapes(
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
     "orchestrator.sync.branch_work:_Pull",
-    "runner.github.pulls:_DescriptionResponse",
+    "runner.github.pulls:PullTexts",
     "runner.github.pulls:_ListedPullResponse",
     "runner.github.pulls:_SinglePullResponse",
 )

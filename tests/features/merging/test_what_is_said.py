@@ -16,6 +16,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.pages_harness import locate
+from tests.features.merging.test_unanswered_comments import TalkHarness
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.replica.harness import parse_issue_name
 
@@ -25,7 +26,7 @@ def list_warnings(harness):
 
 
 def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_retest():
-    harness = JointHarness()
+    harness = TalkHarness()
     harness.add(WEB, harness.issue)
     harness.settle()
     first = harness.join(harness.job())
@@ -38,7 +39,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     assert lines[-1] == (
         f"Warning: gerivdb/{first} has an open request for changes. If you merge now, those changes will be missing."
     )
-    repair = harness.job()
+    repair, _ = harness.start_agent()
     (warning,) = list_warnings(harness)
     assert f"{first} is being repaired" in warning
     assert "whose changes would be missing" in warning
