@@ -79,6 +79,8 @@ class JobBoard:
         """The functions that list the jobs which follow from the state, in the order in which they are done."""
         self.on_change: Callable[[], None] = lambda: None
         """Wakes the worker that calls :meth:`check`."""
+        self.collect_live_facts: Callable[[], object] = lambda: None
+        """Returns what the service of the runners knows beyond the log. Workers call ``get_live_facts`` for it."""
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}
         self._term: Term | None = None

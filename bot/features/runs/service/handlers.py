@@ -40,7 +40,7 @@ from bot.features.runs.service.interruptions import (
     find_stop_for_pending_merge,
 )
 from bot.features.runs.service.jobs.leasing import JobService
-from bot.features.runs.service.known_runners import TIME_TO_CONNECT
+from bot.features.runs.service.known_runners import TIME_TO_CONNECT, RunnerSighting
 from bot.features.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.runs.service.questions import build_question_texts
 from bot.features.runs.service.reports import Report, ReportStore
@@ -103,9 +103,15 @@ class RunService:
         self._screening = tools.backlog.screening
         self._progress = ProgressCache()
         self._trials = ComingTrials(self.jobs.board)
+        self.jobs.board.collect_live_facts = self.collect_live_facts
+        runners = self._starter.known_runners
+        runners.share = group.register_broadcast("runs.sighting", RunnerSighting, self._store_sighting)
         self._started_at = calls.ports.now()
         self.dashboard_url = ""
         """The address of this bot's dashboard, once it has one."""
+
+    def _store_sighting(self, sighting: RunnerSighting) -> None:
+        self._starter.known_runners.store_sighting(sighting, self._calls.ports.now())
 
     def collect_live_facts(self) -> LiveFacts:
         """Return what this bot knows about turns beyond its log. Call this in the event loop."""

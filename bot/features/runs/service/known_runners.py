@@ -1,6 +1,6 @@
 """Remembers what the runners' requests for work show and the log does not: who is asking, and for which work."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 
 from bot.api.caller import Caller
@@ -38,6 +38,15 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
     )
 
 
+@dataclass(frozen=True, slots=True)
+class RunnerSighting:
+    """A runner's request for work, which all members of a group learn of."""
+
+    runner: Runner
+    lasts: Duration
+    """How long the runner counts as connected. It is 0 for one that shuts down."""
+
+
 @dataclass(slots=True)
 class _Connection:
     runner: Runner
@@ -47,7 +56,7 @@ class _Connection:
 
 
 class KnownRunners:
-    """The runners that have asked this bot for work since it started."""
+    """The runners that have asked this bot, or another member of its group, for work since it started."""
 
     def __init__(self) -> None:
         self.declared_limits: dict[str, LimitSettings] = {}
@@ -56,21 +65,30 @@ class KnownRunners:
         """
         self._connections: dict[tuple[str, str], _Connection] = {}
         """The connection of each runner, by its profile and its name."""
+        self.share: Callable[[RunnerSighting], None]
+        """Has each member store a sighting. The leader says on GitHub whose turn it is, whomever runners call."""
 
     def note_request(self, caller: Caller, request: types.Next, fallbacks: tuple[Runner, ...] = ()) -> None:
         """Record a request for work. A runner that asks for no slots is shutting down."""
-        key = caller.holder.agent, request.runner
         if request.limits.slots == 0:
-            self._connections.pop(key, None)
+            self.share(RunnerSighting(Runner(caller.holder.agent, request.runner), Duration(0)))
             return
         runner = describe_runner(caller, request)
         if not request.wait:  # A new runner says that it can join only after its first answer.
             runner = replace(runner, can_join=True)
         runner = replace(runner, fallbacks=tuple(replace(other, can_join=runner.can_join) for other in fallbacks))
+        self.share(RunnerSighting(runner, Duration(request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS)))
+
+    def store_sighting(self, sighting: RunnerSighting, now: Instant) -> None:
+        runner = sighting.runner
+        key = runner.profile, runner.name
+        if not sighting.lasts:
+            self._connections.pop(key, None)
+            return
         self.declared_limits |= {member.profile: member.declared_limits or () for member in runner.chain}
         connection = self._connections.setdefault(key, _Connection(runner))
         connection.runner = runner
-        connection.until = caller.ports.now() + request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS
+        connection.until = now + sighting.lasts
 
     def note_sign_of_life(self, profile: str, name: str | None, now: Instant) -> None:
         """Record another call of the runner ``name``. None stands for the profile's runner that called last."""
@@ -79,8 +97,9 @@ class KnownRunners:
             for connection in self._connections.values()
             if connection.runner.has_profile(profile) and name in (None, connection.runner.name)
         ]
-        if newest := max(connections, key=lambda connection: connection.until, default=None):
-            newest.until = max(newest.until, now + MAX_PAUSE_BETWEEN_REQUESTS)
+        newest = max(connections, key=lambda connection: connection.until, default=None)
+        if newest and newest.until < now + MAX_PAUSE_BETWEEN_REQUESTS:
+            self.share(RunnerSighting(newest.runner, MAX_PAUSE_BETWEEN_REQUESTS))
 
     def note_passed_over(self, caller: Caller, name: str, issues: Iterable[IssueId]) -> None:
         """Record all issues without a known obstacle that a free slot of the runner ``name`` has just left."""
@@ -99,7 +118,7 @@ class KnownRunners:
     def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:
         """List the runners that have just called, or that have an attempt.
 
-        Of a busy runner that has asked an earlier bot or another replica, the plan and the skills are unknown.
+        Of a busy runner that has asked an earlier bot, the plan and the skills are unknown.
         """
         runners = {
             (profile, booking.runner): Runner(

@@ -2,8 +2,9 @@
 
 from collections.abc import Mapping
 
-from bot.frozen import dataclass, field
+from bot.frozen import dataclass, field, replace
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.state.feature_tables.attempts import LimitSettings
 from bot.vocabulary import IssueId, RepoId
 
@@ -65,3 +66,9 @@ class LiveFacts:
 
 
 NO_LIVE_FACTS = LiveFacts()
+
+
+def get_live_facts(context: WorkerContext) -> LiveFacts:
+    """Return the live facts for a text on GitHub, which never names the dashboard."""
+    live = context.job_board.collect_live_facts()
+    return replace(live, dashboard_url="") if isinstance(live, LiveFacts) else NO_LIVE_FACTS
