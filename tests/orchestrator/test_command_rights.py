@@ -23,12 +23,12 @@ from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent, Levels
 from bot.record.snapshots import Actor, CommentSnapshot, Source
-from bot.runner.publishing.disarm import disarm_text, quote_disarmed
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
+from bot.text.disarm import disarm_text, quote_disarmed
 from bot.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from tests.state import harness
 from tests.state.harness import (

@@ -1,10 +1,11 @@
 """How a verdict is written into the description of a pull request."""
 
+from bot.features.runs.verdicts.markdown import render_remarks
 from bot.features.runs.verdicts.rule import Verdict, VerdictCause
 from bot.features.runs.verdicts.wording import Remark, WordedReason, WordedVerdict
 from bot.runner.publishing import verdict_block
-from bot.runner.publishing.disarm import disarm_words
-from bot.runner.publishing.verdict_block import render_remarks, render_verdict_block, replace_verdict_block
+from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
+from bot.text.disarm import disarm_words
 from bot.vocabulary import Language
 
 ENGLISH = Language("en")

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from bot.errors import Outage
 from bot.features.runs.arguments import RunnerJob
 from bot.features.runs.pin_arguments import PinTarget
+from bot.features.runs.verdicts.markdown import render_remarks
 from bot.features.runs.verdicts.rule import (
     JudgedCommit,
     Verdict,
@@ -29,11 +30,11 @@ from bot.features.runs.verdicts.wording import (
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
-from bot.runner.publishing.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
-from bot.runner.publishing.verdict_block import render_remarks, render_verdict_block, replace_verdict_block
+from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
+from bot.text.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.links import read_links

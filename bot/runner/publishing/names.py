@@ -9,7 +9,7 @@ from bot.features.claims.tools.arguments import ContextReport
 from bot.features.runs.arguments import RunnerJob
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
-from bot.runner.publishing.disarm import disarm_text, disarm_words
+from bot.text.disarm import disarm_text, disarm_words
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
