@@ -9,6 +9,8 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -187,6 +189,7 @@ def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: 
         agent=fact.agent,
     )
     SPLITS.put(branch, fact.item, split, index)
+    PLAN_APPROVERS.put(branch, fact.item, Actor(fact.provenance.by, fact.provenance.login), index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)
     served = FILED_LINES.of(branch).get(fact.item)
     new_lines = [FiledLine(start, part.key) for part in fact.parts for start in part.lines]

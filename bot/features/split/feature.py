@@ -21,6 +21,7 @@ from bot.features.split.wishes import texts as wish_texts
 from bot.features.split.wishes.watcher import WishWatcher
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.plans import FILED_LINES
 from bot.state.feature_tables.wishes import WISHES
 
@@ -34,7 +35,7 @@ _PURPOSE = PurposeDefinition(
 SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
     folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
-    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES, FILED_PASSAGES, STORED_FILES, WISHES),
+    tables=(facts.SPLITS, facts.SPLIT_ISSUES, PLAN_APPROVERS, FILED_LINES, FILED_PASSAGES, STORED_FILES, WISHES),
     message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS),
     log_descriptions=(
         *facts.LOG_DESCRIPTIONS,

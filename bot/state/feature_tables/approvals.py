@@ -72,6 +72,8 @@ EDITS = FeatureTable("edits", IssueId, tuple[DescriptionEdit, ...])
 """For each item, its last edit, and the edits within ``MIN_TIME_FROM_EDIT_TO_APPROVAL`` before that one."""
 APPROVALS = FeatureTable("approvals", IssueId, AgentWorkApproval)
 """The approval of each item. It does not move with a transfer, since the new repository has other maintainers."""
+PLAN_APPROVERS = FeatureTable("plan-approvers", IssueId, Actor)
+"""Who has approved the last split of each plan. ``features/split`` writes it."""
 BOT_EDITS = FeatureTable(
     "bot_edits", IssueId, tuple[BotEdit, ...], carried=lambda old, new: tuple(dict.fromkeys((*old, *(new or ()))))
 )
