@@ -37,6 +37,7 @@ class ArgumentSlot(Enum):
     AUTO = "--auto-update"
     STOP = "--stop"
     TICK = "--tick"
+    TOGETHER = "--together|--no-together"
     SINCE = "--since <YYYY-MM-DD>|<days>d"
     DRAFT = "<draft>"
     REASON = "<reason>"
@@ -54,12 +55,15 @@ SLOTS_BY_KEYWORD = {
     "since": ArgumentSlot.SINCE,
     "stop": ArgumentSlot.STOP,
     "tick": ArgumentSlot.TICK,
+    "together": ArgumentSlot.TOGETHER,
+    "no-together": ArgumentSlot.TOGETHER,
     "label": ArgumentSlot.LABEL,
     "without-label": ArgumentSlot.WITHOUT_LABEL,
     **{purpose.value: ArgumentSlot.PURPOSE for purpose in DraftPurpose if purpose is not DraftPurpose.SPLIT},
 }
 """The slot that each keyword introduces. A keyword is bare or an option: ``as uses``, ``--as uses``, ``--as=uses``."""
 
+_FLAG_SLOTS = (ArgumentSlot.PURPOSE, ArgumentSlot.AUTO, ArgumentSlot.STOP, ArgumentSlot.TICK, ArgumentSlot.TOGETHER)
 _REPEATABLE_SLOTS = (ArgumentSlot.LABEL, ArgumentSlot.WITHOUT_LABEL)
 
 MAX_RELATION_WORDS = 5
@@ -94,6 +98,7 @@ class ParsedArguments:
     auto: bool | None = None
     stop: bool | None = None
     tick: bool | None = None
+    together: bool | None = None
     since: date | Duration | None = None
     draft: DraftId | None = None
     what: str | None = None
@@ -186,7 +191,7 @@ class ArgumentParser:
         """Fill ``slot`` from the value after ``keyword``, or set it if it is a flag."""
         if slot in self.filled.get_filled_slots() and slot not in _REPEATABLE_SLOTS:
             raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if slot in (ArgumentSlot.PURPOSE, ArgumentSlot.AUTO, ArgumentSlot.STOP, ArgumentSlot.TICK):
+        if slot in _FLAG_SLOTS:
             self._parse_flag(slot, keyword)
             return
         if self.at == len(self.words):
@@ -222,6 +227,8 @@ class ArgumentParser:
             self.filled.auto = True
         elif slot is ArgumentSlot.TICK:
             self.filled.tick = True
+        elif slot is ArgumentSlot.TOGETHER:
+            self.filled.together = keyword.text.lower() == "together"
         else:
             self.filled.stop = True
         if self.filled.tick and (self.filled.auto or self.filled.purpose):

@@ -40,3 +40,10 @@ def format_remark_argument(value: CommandText | None) -> CanonicalWords:
 
 def format_source_argument(source: ItemMention | None) -> CanonicalWords:
     return () if source is None else ("from", format_reference(source))
+
+
+def format_together_option(together: bool | None) -> str | None:
+    """Return the option that chooses or declines a joint run, or None if there is no choice."""
+    if together is None:
+        return None
+    return "--together" if together else "--no-together"

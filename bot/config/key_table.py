@@ -165,6 +165,11 @@ SERVER_ONLY_KEYS: Keys = {
         "rights asks for it.",
         **_FLAG,
     },
+    "run_together": {
+        "description": "Only in the server's file: whether the issues of a plan share one pull request in each "
+        "repository, unless the person who approves the plan chooses otherwise.",
+        **_FLAG,
+    },
     "adopted": {
         "description": "Only in the server's file: owners for whom ecos writes from the start, without /ecos adopt.",
         **_NAMES,

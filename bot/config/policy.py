@@ -48,6 +48,7 @@ def parse_policy(document: Entry) -> Policy:
         share_code=tuple(_parse_repository_groups(reader, "share_code")),
         trust_same_readers=bool(reader.parse_flag("trust_same_readers")),
         merge=bool(reader.parse_flag("merge")),
+        run_together=bool(reader.parse_flag("run_together")),
         blocked_label=reader.parse_blocked_label(),
         language=reader.parse_language() or Language.ENGLISH,
         adopted=tuple(_parse_adopted_owners(reader, owners)),
@@ -117,6 +118,7 @@ _DEFAULTS_OMITTED_FROM_HASH = (
     b'"trust_same_readers":false',
     b'"share_code":[]',
     b'"merge":false',
+    b'"run_together":false',
     b'"agent_rules":' + codec.encode_document(AgentRules()),
 )
 """The keys that were added to the policy later, serialized with their defaults.

@@ -40,7 +40,7 @@ from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_file
 from bot.features.runs.facts import LimitsCalled
 from bot.features.runs.limits import is_base_failing
-from bot.features.runs.service.requesting import TextNotApproved, is_plan, request_run
+from bot.features.runs.service.requesting import TextNotApproved, request_run
 from bot.features.split.lookups import list_lines_without_work
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
@@ -50,6 +50,7 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, TextId
+from bot.work.runnable import is_plan
 
 _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "

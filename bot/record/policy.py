@@ -194,6 +194,8 @@ class Policy:
     """Groups of private repositories whose files may be shown to each other's readers."""
     merge: bool = False
     """Whether ecos merges pull requests when a person asks for it."""
+    run_together: bool = False
+    """Whether a plan gets a joint run unless a person chooses otherwise."""
 
 
 class FileKind(StrEnum):

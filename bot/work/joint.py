@@ -3,12 +3,13 @@
 from collections.abc import Iterator
 
 from bot.state.feature_tables.holds import QUESTIONS, find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
+from bot.state.feature_tables.joint_runs import JOINT_RUNS, get_stored_together_choice
 from bot.vocabulary import IssueId
 from bot.work.endings import is_done
 from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
 from bot.work.reasons import ReasonKind
+from bot.work.runnable import list_issues_to_run
 from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
 
 
@@ -27,6 +28,20 @@ def map_issues_to_joint_plans(work: WorkModel) -> dict[IssueId, IssueId]:
             if is_open_issue_in_served_repo(item, state):
                 plans.setdefault(item, plan)
     return plans
+
+
+def find_other_joint_plan(plan: IssueId, work: WorkModel) -> IssueId | None:
+    """Return another plan whose joint run has ``plan`` or one of its issues. An issue can be in only one."""
+    plans = map_issues_to_joint_plans(work)
+    issues = (plan, *list_issues_to_run(plan, work))
+    return next((plans[issue] for issue in issues if plans.get(issue, plan) != plan), None)
+
+
+def runs_together_by_default(plan: IssueId, work: WorkModel) -> bool:
+    """Return whether ``plan`` has a joint run of its own after an approval or a start that makes no choice."""
+    if (stored := get_stored_together_choice(plan, work.state)) is not None:
+        return stored
+    return work.state.policy.run_together and find_other_joint_plan(plan, work) is None
 
 
 def can_begin_in_joint_run(issue: IssueId, plan: IssueId, work: WorkModel) -> bool:

@@ -49,6 +49,9 @@ propose_updates: false    # true proposes an update when a linked master issue c
 # blocked_label: blocked  # puts this label on blocked items
 language: en              # on GitHub and the dashboard; or fr
 
+# The issues of an approved plan share one pull request in each repository, so none waits for a merge.
+run_together: true
+
 # What coding agents may take and finish.
 agent_rules:
   label: agent-ready        # only issues with this label; a maintainer who sets it approves the text

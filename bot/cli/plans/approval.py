@@ -37,7 +37,7 @@ TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
     help="Collect the work of a split in one pull request for each repository, or not. "
-    "Without this option, a terminal asks, and a script changes nothing.",
+    "Without this option, a terminal asks, and a script follows `run_together` of the policy.",
 )
 
 

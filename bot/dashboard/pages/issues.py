@@ -20,7 +20,6 @@ from bot.features.checks.review_data import NamedItem
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
-from bot.features.runs.service.requesting import is_plan
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.texts import TurnDescription, describe_turn
@@ -37,6 +36,7 @@ from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
+from bot.work.runnable import is_plan
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
 

@@ -11,8 +11,6 @@ from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import OPEN_DRAFTS, DraftProgress, compute_draft_progress, list_open_drafts
 from bot.features.runs.service.requesting import (
     RunsWithOtherPlan,
-    is_plan,
-    list_issues_to_run,
     preselect_together,
     set_run_together,
 )
@@ -25,6 +23,7 @@ from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
+from bot.work.runnable import is_plan, list_issues_to_run
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 

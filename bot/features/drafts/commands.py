@@ -4,7 +4,13 @@ import re
 from datetime import date
 
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments, suggest_similar_word
-from bot.commands.canonical import CanonicalWords, format_duration_argument, format_reference, format_remark_argument
+from bot.commands.canonical import (
+    CanonicalWords,
+    format_duration_argument,
+    format_reference,
+    format_remark_argument,
+    format_together_option,
+)
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
@@ -191,6 +197,8 @@ class Approve(Command):
 
     draft: DraftId | None = None
     """The draft to approve, or None for the newest one in this thread."""
+    together: bool | None = None
+    """Whether the issues of a split run together, or None for the default."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -270,11 +278,11 @@ COMMAND_SPECS = (
         group=CommandGroup.DRAFTS,
         permission=Permission.WRITE,
         acting=True,
-        slots=(ArgumentSlot.DRAFT,),
-        build=lambda filled: Approve(filled.draft),
-        words=lambda command: (command.draft,),
-        usage="/ecos approve [<draft>]",
-        examples=("/ecos approve", "/ecos approve 1f0c7a2e"),
+        slots=(ArgumentSlot.DRAFT, ArgumentSlot.TOGETHER),
+        build=lambda filled: Approve(filled.draft, filled.together),
+        words=lambda command: (command.draft, format_together_option(command.together)),
+        usage="/ecos approve [<draft>] [--together|--no-together]",
+        examples=("/ecos approve", "/ecos approve 1f0c7a2e", "/ecos approve --together"),
     ),
     CommandSpec(
         value=Reject,

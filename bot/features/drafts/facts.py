@@ -161,6 +161,8 @@ class DraftApproved(Fact):
     body: TextId
     provenance: Provenance
     at: Instant
+    together: bool | None = None
+    """Whether the approver asked that the issues of a split run together. It is None if they did not choose."""
 
 
 @kind("draft-ended")

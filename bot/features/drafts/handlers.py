@@ -33,6 +33,7 @@ from bot.features.drafts.messages import (
     DraftsShown,
     NoFindings,
     SectionRemoved,
+    TogetherNeedsSplit,
 )
 from bot.features.drafts.purposes import get_purpose_definition
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, list_open_drafts
@@ -44,6 +45,7 @@ from bot.orchestrator.inputs.command_answer import (
     get_speaker_right,
     resolve_command_item,
 )
+from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
@@ -187,12 +189,22 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id))
+    is_split = draft.purpose is DraftPurpose.SPLIT
+    if command.together is not None and not is_split:
+        return CommandAnswer(TogetherNeedsSplit())
     outcome = decide_approval(
-        draft_id, speaker.provenance, speaker.at, situation, names_version=speaker.shown is not None
+        draft_id,
+        speaker.provenance,
+        speaker.at,
+        situation,
+        names_version=speaker.shown is not None,
+        together=command.together,
     )
     if isinstance(outcome, Message):
         return CommandAnswer(outcome)
     facts, ending = outcome
+    if is_split and ending is None and speaker.text != TERMINAL_LINE_ID:
+        return CommandAnswer(None, facts)  # The list of the filed issues follows in this thread.
     return CommandAnswer(DraftSettled(draft.item, draft_id, ending, draft.purpose), facts)
 
 
@@ -214,7 +226,13 @@ def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation)
 
 
 def decide_approval(
-    draft_id: DraftId, by: Provenance, at: Instant, situation: Situation, *, names_version: bool = False
+    draft_id: DraftId,
+    by: Provenance,
+    at: Instant,
+    situation: Situation,
+    *,
+    names_version: bool = False,
+    together: bool | None = None,
 ) -> tuple[tuple[Fact, ...], DraftEndReason | None] | Message:
     """Decide what happens when ``by`` approves a draft at the time ``at``.
 
@@ -228,7 +246,7 @@ def decide_approval(
     mistake = _check_proposal_showed_draft(draft_id, at, situation, names_version=names_version)
     if mistake is not None:
         return mistake
-    approved = DraftApproved(draft_id, draft.body, by, at)
+    approved = DraftApproved(draft_id, draft.body, by, at, together)
     effect = get_purpose_definition(draft.purpose).effect
     effect_result = effect.approve(approved, situation) if effect else ()
     return effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)

@@ -116,3 +116,10 @@ class WishNeedsModel(Message):
     """Says that no model could read the words after `/ecos split`. An open proposal stays."""
 
     failed: ClassVar[bool] = True
+
+
+@kind("together-needs-split")
+class TogetherNeedsSplit(Message):
+    """Says that only the approval of a split can choose a joint run."""
+
+    failed: ClassVar[bool] = True

@@ -15,6 +15,7 @@ from bot.features.drafts.messages import (
     NoBibliography,
     NoFindings,
     SectionRemoved,
+    TogetherNeedsSplit,
 )
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.session_quotes import are_quotes_outdated
@@ -33,6 +34,7 @@ from bot.record.draft import CrewFault, DraftPurpose
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DraftId, IssueId, Language
+from bot.work.joint import find_other_joint_plan, runs_together_by_default
 
 TEXTS = MessageTemplates(__file__)
 
@@ -72,7 +74,10 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault_note = None
         instructions = texts.judge_split(
-            draft=draft_id, name=audience.render_item_link(draft.item), has_boxes=has_checkboxes(body)
+            draft=draft_id,
+            name=audience.render_item_link(draft.item),
+            has_boxes=has_checkboxes(body),
+            how_it_runs=_describe_run(draft.item, audience),
         )
     if draft.is_master_issue_update:
         instructions = Markdown(f"{texts.why_update()} {instructions}")
@@ -80,6 +85,17 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         f"{set_section('', DRAFT_SECTION, body)}\n\n---\n"
         f"<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
     )
+
+
+def _describe_run(plan: IssueId, audience: Audience) -> Markdown:
+    """Say whether the issues of ``plan`` will run together after a plain approval, and how to choose otherwise."""
+    texts = TEXTS[audience.language]
+    if runs_together_by_default(plan, audience.work):
+        return texts.runs_together()
+    if other_plan := find_other_joint_plan(plan, audience.work):
+        is_visible = audience.can_see_item(other_plan)
+        return texts.runs_with(name=audience.render_item_link(other_plan)) if is_visible else Markdown()
+    return texts.runs_apart()
 
 
 def has_checkboxes(proposal: str) -> bool:
@@ -232,6 +248,7 @@ MESSAGE_RENDERERS = (
         AutoUpdateRefused,
         lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),
     ),
+    MessageRenderer(TogetherNeedsSplit, lambda _, audience: TEXTS[audience.language].together_needs_split()),
     MessageRenderer(NoBibliography, _render_no_bibliography),
     MessageRenderer(DraftsShown, _render_draft_list),
     MessageRenderer(AutoUpdateEnded, _render_auto_update_ended),

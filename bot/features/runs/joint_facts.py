@@ -8,7 +8,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember, TogetherChosen
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, TextId
@@ -19,15 +19,6 @@ class TogetherCalled(FeatureInbound):
     """The operator asks that the issues of the plan ``item`` run together in a joint run, or that they stop
     doing so.
     """
-
-    item: IssueId
-    by: Actor
-    together: bool
-
-
-@kind("together-chosen")
-class TogetherChosen(Fact):
-    """The operator has chosen whether the issues of the plan ``item`` run together in a joint run."""
 
     item: IssueId
     by: Actor

@@ -14,7 +14,6 @@ from bot.features.runs.joint_facts import (
     MemberChanged,
     MemberLeft,
     TogetherCalled,
-    TogetherChosen,
     WorkDelivered,
     WorkRestored,
 )
@@ -29,6 +28,7 @@ from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     JointRunMember,
+    TogetherChosen,
     find_first_member,
     find_joined_pull,
     has_active_joint_run,

@@ -17,6 +17,7 @@ from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
 from bot.features.split.names import resolve_item_name
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.features.split.verify import verify_proposal
 from bot.github import reader
@@ -37,7 +38,9 @@ from bot.record.draft import DraftPurpose
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
+from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -61,6 +64,7 @@ class SplitRead(FeatureDetail):
     writable: tuple[RepoId, ...]
     """Those of the proposal's repositories in which the approver ``by`` may write."""
     dependencies: tuple[NewDependency, ...] = ()
+    run_options: RunOptions = RunOptions()
 
 
 def is_split_stale(draft: Draft, state: State) -> bool:
@@ -106,9 +110,19 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         mistakes.append(SplitMistake("", "just-edited"))
     if (last_split := SPLITS.of(situation.known).get(draft.item)) is not None and last_split.underway:
         mistakes.append(SplitMistake("", "underway"))
+    approver = hide_local_login(by)
+    choice = choose_run(
+        draft.item,
+        proposal.run_options,
+        situation.known,
+        together=approved.together,
+        by=Actor(approver.by, approver.login),
+        writable=proposal.writable,
+    )
+    if isinstance(choice, SplitMistake):
+        mistakes.append(choice)
     if mistakes:
         return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
-    approver = hide_local_login(by)
     has_passages = any(part.passages for part in proposal.parts)
     split = SplitApproved(
         item=draft.item,
@@ -120,9 +134,12 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
         agent=draft.agent,
     )
-    if draft.item in find_master_issues(situation.known):
-        return (split,)
-    return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
+    facts: list[Fact] = [split]
+    if draft.item not in find_master_issues(situation.known):
+        facts.append(TrackingChanged(draft.item, tracked=True, provenance=approver))
+    if isinstance(choice, TogetherChosen):
+        facts.append(choice)
+    return tuple(facts)
 
 
 async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
@@ -143,6 +160,8 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             dependencies = ticked.dependencies
             repos = {part.repo for part in parts} | {dependency.link.source.repo for dependency in dependencies}
             repos |= {item.repo for part in parts for item in part.holds_up}
+            run_options = read_run_options(draft.item, asked.state)
+            repos.update(run_options.repos)
             by, writable = await _fetch_writable_repos(sorted(repos), asked, asking)
             mistakes += await _check_issues_enabled(parts, asked, asking)
             reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
@@ -155,6 +174,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                     by=by,
                     writable=writable,
                     dependencies=dependencies,
+                    run_options=run_options,
                 )
             )
     return tuple(details), ()

@@ -102,7 +102,7 @@ def render_split_problem(
     return TEXTS[audience.language].problem(
         key=key,
         what=problem_name,
-        name=audience.render_item_link(item) if item else "",
+        name=audience.render_item_link(item) if item and audience.can_see_item(item) else "",
         said=Markdown(quote_as_code(text[value_span.start : value_span.end])) if value_span and text else "",
         fields=join_field_names(audience.language),
         most=MAX_PROPOSED_DEPENDENCIES if problem_name == "too-many-dependencies" else MAX_PROPOSED_ISSUES,

@@ -4,6 +4,7 @@
 """
 
 from bot.frozen import dataclass
+from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
@@ -44,6 +45,15 @@ class JointRunMember:
     """Whether work that the issue builds on got a commit while its attempt ran, perhaps after its last test."""
 
 
+@kind("together-chosen")
+class TogetherChosen(Fact):
+    """A person has chosen whether the issues of the plan ``item`` run together in a joint run."""
+
+    item: IssueId
+    by: Actor
+    together: bool
+
+
 JOINT_RUNS = FeatureTable("joint-runs", IssueId, JointRun)
 """The joint run of each plan that has one."""
 JOINT_RUN_MEMBERS = FeatureTable("joint-members", IssueId, JointRunMember)
@@ -51,7 +61,7 @@ JOINT_RUN_MEMBERS = FeatureTable("joint-members", IssueId, JointRunMember)
 
 
 def get_stored_together_choice(plan: IssueId, state: State) -> bool | None:
-    """Return whether the operator chose to run ``plan`` together, or None if nobody has chosen."""
+    """Return whether a person chose to run ``plan`` together, or None if nobody has chosen."""
     run = JOINT_RUNS.of(state).get(plan)
     return None if run is None else not run.is_ended
 

@@ -7,7 +7,6 @@ from bot.config.values import quote_for_error
 from bot.errors import UserMistake
 from bot.features.claims.barriers import list_agent_issues
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.runs.service.requesting import is_plan, list_issues_to_run
 from bot.features.split.comment import parse_proposal
 from bot.features.split.names import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
@@ -15,6 +14,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId, RepoName
+from bot.work.runnable import is_plan, list_issues_to_run
 
 
 def resolve_repository(name: str, state: State) -> RepositorySnapshot:

@@ -77,6 +77,7 @@ from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import WorkStatus
+from bot.work.runnable import is_plan, list_issues_to_run
 
 COST_STEPS_PER_ALLOWANCE = 20
 """A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
@@ -143,12 +144,12 @@ class RunService:
         A runner asks only once, so that a plan whose parts are removed never becomes its work.
         """
         item = await self._resolve_item_when_fresh(caller, params.item)
-        return requesting.is_plan(item, caller.build_work_model())
+        return is_plan(item, caller.build_work_model())
 
     async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.InspectionResult:
         """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
         item = await self._resolve_item_when_fresh(caller, params.item)
-        issues = requesting.list_issues_to_run(item, caller.build_work_model())
+        issues = list_issues_to_run(item, caller.build_work_model())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
         return types.InspectionResult(caller.state.policy.agent_rules.runner_label, tuple(candidates))
 

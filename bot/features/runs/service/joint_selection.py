@@ -5,9 +5,9 @@ from functools import partial
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.branches import build_joint_branch_name
-from bot.features.runs.joint_facts import TogetherChosen
 from bot.features.runs.joint_rules import find_open_pull
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State

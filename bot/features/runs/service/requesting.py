@@ -16,9 +16,9 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.vocabulary import IssueId
-from bot.work.joint import map_issues_to_joint_plans
+from bot.work.joint import find_other_joint_plan, map_issues_to_joint_plans
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
-from bot.work.plan import find_contained_work
+from bot.work.runnable import is_plan, list_issues_to_run
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
@@ -28,26 +28,6 @@ class TextNotApproved(UserMistake):
 
 class RunsWithOtherPlan(UserMistake):
     """An issue already belongs to the joint run of another plan. An issue can be in only one joint run."""
-
-
-def is_plan(item: IssueId, work: WorkModel) -> bool:
-    return item in work.masters or bool(work.find_parts(item))
-
-
-def list_issues_to_run(item: IssueId, work: WorkModel) -> list[IssueId]:
-    """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan.
-
-    Manual steps are left out.
-    """
-    items = find_contained_work(item, work) if is_plan(item, work) else (item,)
-    return [
-        issue
-        for issue in items
-        if is_open_issue_in_served_repo(issue, work.state)
-        and issue not in work.masters
-        and not is_manual_step(issue, work.state)
-        and not (issue != item and work.find_open_child_work_items(issue))
-    ]
 
 
 def explain_manual_step(caller: Caller, step: IssueId) -> str:
@@ -123,7 +103,7 @@ def preselect_together(plan: IssueId, work: WorkModel) -> bool | None:
         return None
     if (stored := get_stored_together_choice(plan, work.state)) is not None:
         return stored
-    return not any(issue in plans for issue in list_issues_to_run(plan, work))
+    return find_other_joint_plan(plan, work) is None
 
 
 def validate_joint_run(caller: Caller, plan: IssueId) -> None:
