@@ -155,6 +155,8 @@ async def write_check_run(task: WriteTask) -> WriteResult:
 
 async def settle_check_run(task: WriteTask) -> SettleResult:
     """Write the check run again if an older write took effect after it."""
+    if task.plan is None:  # No check is wanted any more, for example since the pull request was merged meanwhile.
+        return FinalCheckResult()
     lookup = await _find_up_to_date_run(task)
     if not isinstance(lookup, CallSuccess):
         return postpone_or_give_up(task, lookup)

@@ -61,6 +61,8 @@ class Logbook:
                 if entry.key in self.received:
                     self.twice.append(entry.key)
                 self.received[entry.key] = payload["inbound"]
+                if payload["inbound"]["kind"] == "work-failed":  # It is parked without a further entry.
+                    self.parked[entry.key] = payload["inbound"]["data"]["reason"]
             case "decided":
                 self._decided(payload)
                 self.since[payload["cause"]] = entry.at

@@ -237,6 +237,15 @@ def test_audit_counts_parked_event_and_reports_its_reason(played: PlayedStory) -
     assert "29:x is parked: a rule raised" in format_audit_failures(played)
 
 
+def test_audit_reports_a_bug_in_background_work_as_parked_and_not_as_lost(played: PlayedStory) -> None:
+    failed = b'{"inbound":{"kind":"work-failed","data":{"reason":"KeyError while writing","item":null,"repo":null}}}'
+    head = "SELECT max(idx) + 1, 1, 'received', 'failed:1', 0, 9e12, 1, x'00', x'', ? FROM entries"
+    played.sql(f"INSERT INTO entries {head}", failed)
+
+    assert played.audit().lost == 0
+    assert "failed:1 is parked: KeyError while writing" in format_audit_failures(played)
+
+
 def test_audit_detects_link_whose_quoted_evidence_names_another_issue(played: PlayedStory) -> None:
     played.sql(
         "UPDATE entries SET payload = CAST(replace(CAST(payload AS TEXT), ?, ?) AS BLOB) WHERE kind = 'decided'",

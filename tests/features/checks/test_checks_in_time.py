@@ -222,3 +222,19 @@ def test_dependency_checks_are_correct_two_seconds_after_each_act_of_the_demo_re
             waived["Sessions#402"] = {"Sessions#9"}
         assert find_wrong_checks(harness.world, waived) == {}, f"after line {act.line}"
         harness.wait(PAUSE)
+
+
+def test_merge_soon_after_a_repeated_write_of_its_check_parks_nothing() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
+    repo = RepoName("gerivdb", "WAZAA")
+    harness.run_until_idle()
+    harness.world.faults = FaultPlan((Rule(ErrorStatus(502), "POST", "/check-runs"),))
+    harness.act(acts.Push("tom", repo, 30))
+    harness.wait(PAUSE)
+    assert any(pending.settle_at for pending in harness.state.outbox.values())
+
+    harness.act(acts.MergePull("anna", repo, 30))
+    harness.wait(HOUR)
+
+    assert not harness.state.outbox
+    assert [cause.parked for cause in harness.state.waiting_causes.values()] == []
