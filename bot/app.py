@@ -41,6 +41,7 @@ from bot.features.claims.teams.staffing import StaffingService
 from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
+from bot.features.preflight.tools.server_checks import ServerChecks
 from bot.features.preflight.tools.service import PreflightService
 from bot.features.runs.released.handlers import ReleasedJobHandlers
 from bot.features.runs.service.handlers import RunService
@@ -335,6 +336,7 @@ class Bot:
             self.runs,
             ReleasedJobHandlers(self.runs, leader),
             self.preflight,
+            ServerChecks(self.runs, self.preflight, messaging.tokens, leader),
             self.staffing,
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),

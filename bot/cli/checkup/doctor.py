@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup import deliveries, machine, polling, registration
+from bot.cli.checkup import deliveries, machine, polling, registration, runners
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
 from bot.cli.checkup.finding import (
@@ -60,7 +60,7 @@ from bot.vocabulary import Duration
 
 _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
 """The subjects whose findings mean nothing for a PBFT member that has never run."""
-_ALWAYS_SHOWN_SUBJECTS = ("polling", "writes")
+_ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "/rpc")
 """The subjects whose findings are printed even if the check passed."""
 STALLED_AFTER_MS = Duration(15 * 60_000)
 """The time after which work that waits for no known reason gives a warning."""
@@ -84,6 +84,8 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
     could not be checked, and `ok` counts the checks that passed. The exit code is 1 if anything is wrong.
 
     Where work awaits agents, it makes the checks of `ecos approve`, which run your tests on the default branch.
+
+    On a runner's machine, with ECOS_URL and ECOS_TOKEN, it checks that machine and what the bot has for runners.
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
@@ -131,6 +133,9 @@ def _run_checks(
     settings, most of which would only seem to be missing. ``member`` is this member's name in a PBFT group.
     """
     yield machine.check_disk(environment)
+    if runners.is_runner_machine(environment) and not settings_fault:
+        yield from runners.check_runner_machine(environment)
+        return
     report = fetch_bot_report(environment)
     yield from check_network(environment, is_running=bool(report.get("running")))
     if "polling" not in report and _is_scan_without_app(environment):
@@ -188,6 +193,7 @@ def _run_checks(
     if not settings_fault:
         yield from check_crews(environment, state, wall_clock())
     if can_ask_github and report.get("running") and not settings_fault:
+        yield from runners.check_server(environment)
         yield from check_agent_work(environment, test_bases=not quick)
 
 

@@ -15,6 +15,8 @@ from bot.features.preflight.texts import (
 )
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
+_PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION)
+"""``check_pauses`` and ``check_server`` report these, also while no work awaits agents."""
 
 
 def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[DoctorFinding]:
@@ -23,7 +25,7 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
         preflight = client.check_work(PreflightRequest(test_bases=test_bases))
         yield from (report_ok("agents", line) for text in describe_settings(preflight) for line in text.splitlines())
         for finding in preflight.findings:
-            if finding.problem is not Problem.PAUSED:  # `check_pauses` says more.
+            if finding.problem not in _PROBLEMS_OF_OTHER_CHECKS:
                 yield report_preflight_finding(finding)
         yield from _report_base_tests(test for test in preflight.base_tests if not test.is_running)
         try:

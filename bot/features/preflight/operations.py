@@ -1,12 +1,14 @@
-"""Defines the operations of the preflight, which only the operator's terminal may call."""
+"""Defines the operations of the preflight. All but one are only for the operator's terminal."""
 
 from typing import TYPE_CHECKING
 
-from bot.api.operation import HandlerParts, Operation, OperationEffect
+from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.preflight.report import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
+from bot.features.preflight.server_report import ServerReport
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
+    from bot.features.preflight.tools.server_checks import ServerChecks
     from bot.features.preflight.tools.service import PreflightService
 
 
@@ -14,6 +16,12 @@ def _get_service(parts: HandlerParts) -> "PreflightService":
     from bot.features.preflight.tools.service import PreflightService
 
     return parts[PreflightService]
+
+
+def _get_server_checks(parts: HandlerParts) -> "ServerChecks":
+    from bot.features.preflight.tools.server_checks import ServerChecks
+
+    return parts[ServerChecks]
 
 
 CHECK = Operation(
@@ -36,4 +44,13 @@ SEARCH = Operation(
     params=SearchRequest,
     result=tuple[CommandSearch, ...],
     handler=lambda bot: _get_service(bot).handle_search,
+)
+CHECK_SERVER = Operation(
+    name="preflight.server",
+    params=Nothing,
+    result=ServerReport,
+    handler=lambda bot: _get_server_checks(bot).check_server,
+    effect=OperationEffect.READS,
+    right=CallerRight.RUNNER,
+    slow=True,
 )

@@ -15,15 +15,16 @@ from bot.errors import Outage
 from bot.features.drafts.table import DraftStage
 from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
+from bot.features.split.by_agent.planning_job import build_planning_job
 from bot.features.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
 from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
-from bot.orchestrator.jobs.job import Job, Readiness
+from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.record.readings import PLANNING_KIND, InputFile, ReadingJob, ReadingResult
+from bot.record.readings import InputFile, ReadingJob, ReadingResult
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
@@ -67,14 +68,11 @@ class AgentPlanning:
 
         await self.log_step(DraftStage.AGENT_WAITING, self.profile)
         on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
-        job = Job(
-            kind=PLANNING_KIND,
+        job = replace(
+            build_planning_job(self.profile),
             subject=self.draft,
             item=self.brief.target,
-            owners=(self.profile,),
             repos=frozenset([self.brief.target.repo, *repos, *repos_at_work]),
-            needs_grant=True,
-            is_personal=True,
             readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
         )
         steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken)

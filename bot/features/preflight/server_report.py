@@ -1,0 +1,29 @@
+"""Defines what a server tells ``ecos doctor`` about its runners, its planner and its right to merge."""
+
+from bot.features.preflight.report import PreflightFinding
+from bot.frozen import dataclass
+from bot.state.feature_tables.job_waits import JobObstacle
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunnerSetup:
+    """What a server has for the work of agents."""
+
+    connected_agents: tuple[str, ...]
+    """The agents whose runner is connected. An agent's token learns only of its own."""
+    is_starting: bool
+    """Whether the bot started so recently that a runner may not have connected yet."""
+    requires_label: bool
+    planner: str
+    """The bot's ``ECOS_PLANNER``."""
+    planner_obstacle: JobObstacle | None
+    """Why no connected runner would plan, if ``planner`` names an agent."""
+    may_have_model: bool
+
+
+@dataclass(frozen=True, slots=True)
+class ServerReport:
+    runners: RunnerSetup | None
+    """None unless a runner is connected, or is meant to be always there."""
+    missing_permissions: tuple[PreflightFinding, ...]
+    """What the App lacks although merging is on."""
