@@ -6,7 +6,8 @@ from typing import Any
 
 from bot.features.plan_lines.rules import decide_description_rewrite
 from bot.github import listing
-from bot.github.objects import IssueWithLabels, parse_shape, to_actor
+from bot.github.objects import FetchedItem, parse_shape, to_actor
+from bot.github.reader import RestIssue, convert_issue
 from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
@@ -95,22 +96,23 @@ async def _open_issue(task: WriteTask) -> WriteResult:
     if wanted_mark is None or task.tries.uncertain:
         return await file_issue(task)
 
-    def is_for_file(issue: IssueWithLabels) -> bool:
+    def is_for_file(issue: RestIssue) -> bool:
         mark = parse_source_file_mark(issue.body or "") if to_actor(issue.user).id == task.me else None
         return mark is not None and mark.key == wanted_mark.key and not issue.extract_marks().not_planned
 
-    def list_numbers(body: Any) -> list[int]:
-        issues = parse_shape(body, list[IssueWithLabels], "issues")
-        return [issue.number for issue in issues if is_for_file(issue)]
+    def list_issues_of_file(body: Any) -> list[FetchedItem]:
+        issues = parse_shape(body, list[RestIssue], "issues")
+        return [convert_issue(issue) for issue in issues if is_for_file(issue)]
 
     search_result = await fetch_pages_and_classify(
-        task, listing.build_items_call(task.installation, task.repo), list_numbers
+        task, listing.build_items_call(task.installation, task.repo), list_issues_of_file
     )
     if not isinstance(search_result, CallSuccess):
         return postpone_or_give_up(task, search_result)
     if not search_result.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
-    return WritePerformed(search_result.status, already=True, details=Details(IssueFiled(min(search_result.body))))
+    issue = min(search_result.body, key=lambda found: found.number)
+    return WritePerformed(search_result.status, already=True, details=Details(IssueFiled(issue.number)), opened=issue)
 
 
 def _record_new_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

@@ -8,8 +8,9 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.github import listing
-from bot.github.objects import GitHubItem, parse_shape, to_actor
+from bot.github.objects import FetchedItem, parse_shape, to_actor
 from bot.github.port import Call
+from bot.github.reader import RestIssue, convert_issue
 from bot.github.writes.classify import (
     CallSuccess,
     PermanentRefusal,
@@ -18,7 +19,7 @@ from bot.github.writes.classify import (
     postpone_or_give_up,
     send_and_classify,
 )
-from bot.github.writes.marker import append_marker, build_reply_marker, find_marker
+from bot.github.writes.marker import append_marker, build_reply_marker, find_marker, is_same_body
 from bot.github.writes.own_comments import MAX_CLOCK_SKEW_MS, build_repository_path
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, compute_settle_time, postpone_if_too_soon
 from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
@@ -53,18 +54,23 @@ async def file_issue(task: WriteTask) -> WriteResult:
         )
     if not isinstance(task.plan, NewIssue):
         return GivenUp("its title was erased", task.tries.uncertain)
+    description = append_marker(task.text, build_reply_marker(task.id))
     if task.tries.uncertain or task.tries.unlogged is not None:
         search = await _find_filed_issues(task)
         if not isinstance(search, CallSuccess):
             return postpone_or_give_up(task, search)
         if search.body:
-            return replace(_build_filed_result(task, search, min(search.body)), already=True)
+            issue = min(search.body, key=lambda found: found.number)
+            # Somebody's edit must not pass for the approved text. Its own event says who made it.
+            is_unedited = issue.title == task.plan.title and is_same_body(issue.body or "", description)
+            result = _build_filed_result(task, search, issue)
+            return replace(result, already=True, opened=issue if is_unedited else None)
         if (postponement := postpone_if_too_soon(task, search.at)) is not None:
             return postponement
     labels = {"labels": [*task.plan.labels]} if task.plan.labels else {}
-    body = {"title": task.plan.title, "body": append_marker(task.text, build_reply_marker(task.id)), **labels}
+    body = {"title": task.plan.title, "body": description, **labels}
     call = Call(task.installation, "POST", f"{build_repository_path(task)}/issues", body=body)
-    response = await send_and_classify(task, call, lambda body: parse_shape(body, GitHubItem, "an issue").number)
+    response = await send_and_classify(task, call, lambda body: convert_issue(parse_shape(body, RestIssue, "an issue")))
     return (
         _build_filed_result(task, response, response.body)
         if isinstance(response, CallSuccess)
@@ -82,7 +88,7 @@ async def close_duplicate_issues(task: WriteTask) -> SettleResult:
     search = await _find_filed_issues(task)
     if not isinstance(search, CallSuccess):
         return postpone_or_give_up(task, search)
-    duplicates = sorted(search.body)[1:]
+    duplicates = sorted(issue.number for issue in search.body)[1:]
     for number in duplicates:
         path = f"{build_repository_path(task)}/issues/{number}"
         response = await send_and_classify(task, Call(task.installation, "PATCH", path, body=CLOSE_AS_NOT_PLANNED))
@@ -92,21 +98,23 @@ async def close_duplicate_issues(task: WriteTask) -> SettleResult:
 
 
 async def _find_filed_issues(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
-    """Ask GitHub for the numbers of the issues that ecos opened with the marker of ``task``."""
+    """Ask GitHub for the issues that ecos opened with the marker of ``task``."""
 
-    def parse_issue_numbers(body: Any) -> list[int]:
-        issues = parse_shape(body, list[GitHubItem], "issues")
+    def parse_marked_issues(body: Any) -> list[FetchedItem]:
+        issues = parse_shape(body, list[RestIssue], "issues")
         own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
         marker = build_reply_marker(task.id)
-        return [issue.number for issue in own_issues if find_marker(issue.body or "") == marker]
+        return [convert_issue(issue) for issue in own_issues if find_marker(issue.body or "") == marker]
 
     call = listing.build_items_call(task.installation, task.repo)
     if (since := task.tries.unlogged or task.tries.first) is not None:
         call = listing.add_since_filter(call, Instant(since - MAX_CLOCK_SKEW_MS))
-    return await fetch_pages_and_classify(task, call, parse_issue_numbers)
+    return await fetch_pages_and_classify(task, call, parse_marked_issues)
 
 
-def _build_filed_result(task: WriteTask, response: CallSuccess, number: int) -> WritePerformed:
+def _build_filed_result(task: WriteTask, response: CallSuccess, issue: FetchedItem) -> WritePerformed:
     recheck_at = compute_settle_time(task, response.at)
-    details = Details(IssueFiled(number))
-    return WritePerformed(response.status, request_id=response.request_id, settle_at=recheck_at, details=details)
+    details = Details(IssueFiled(issue.number))
+    return WritePerformed(
+        response.status, request_id=response.request_id, settle_at=recheck_at, details=details, opened=issue
+    )

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 
 from bot.errors import BrokenInvariant
+from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.read_round import RunConcurrently, run_in_turn
 from bot.record.action import Action, ActionId
@@ -138,6 +139,8 @@ class WritePerformed:
     refused: bool = False
     """Whether GitHub refused the whole action. The receipt then says when to try again."""
     details: Details = field(default_factory=Details)
+    opened: FetchedItem | None = None
+    """The issue that the action has opened. It goes into the log as an event of its own, with the receipt."""
 
 
 @dataclass(frozen=True, slots=True)

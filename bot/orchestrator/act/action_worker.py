@@ -23,6 +23,7 @@ from bot.orchestrator.act.action_run import (
     perform_task,
     settle_task,
 )
+from bot.orchestrator.act.opened_issue import build_opening_entry
 from bot.orchestrator.act.refusal_retry import build_refusal, build_skipped_outcome, is_still_refused
 from bot.orchestrator.act.task_builder import LEFT_TO_RIVAL, build_task, compute_earliest_write_time, render_task
 from bot.orchestrator.act.write_table import get_write_kind
@@ -291,8 +292,12 @@ class ActionWorker:
         entry = _build_outcome_entry(action, pending.cause, context.term, outcome)
         if not isinstance(entry, SettledEntry):
             entry = replace(entry, at=context.now, refused=refused)
+        batch = [context.payload_cache.encode(entry, pending.cause, ())]
+        opened = outcome.opened if isinstance(outcome, WritePerformed) else None
+        if opened and (opening := build_opening_entry(opened, context.state, self._dependencies.salt)):
+            batch.append(opening)
         with context.locks.hold_keys(evolve.predict_written_keys(context.state, entry)):
-            await context.propose(entry, pending.cause)
+            await context.commit(*batch)
 
     def _warn_once(self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]) -> None:
         """Warn only once for each kind of action and reason, since a feature that a GitHub server lacks fails

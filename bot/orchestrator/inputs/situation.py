@@ -171,7 +171,7 @@ class Situation:
 def build_text_request(inbound: Inbound, state: State, app: AppIdentitySeen) -> TextRequest:
     """Return the request for the texts that are needed to find out what is new in ``inbound``."""
     arriving = list_incoming_texts(inbound, state, app.user)
-    text_ids = {*_get_changed_titles(inbound, state), *edit_conflict.list_texts_to_compare(inbound, state, app.user)}
+    text_ids = {*_get_titles_to_compare(inbound, state), *edit_conflict.list_texts_to_compare(inbound, state, app.user)}
     text_ids.update(list_pull_titles(inbound, state))
     parse: list[tuple[TextId, TextId | None]] = []
     plans = tuple([incoming.text for incoming in arriving if incoming.text and _may_be_plan(incoming, inbound, state)])
@@ -239,7 +239,7 @@ def build_situation(
     """
     arriving = parsed_texts.look.spoken if parsed_texts.look else ()
     updates = []
-    equal_texts = _map_if_equal(*_get_changed_titles(inbound, state), parsed_texts.contents)
+    equal_texts = _map_if_equal(*_get_titles_to_compare(inbound, state), parsed_texts.contents)
     for incoming in arriving:
         if incoming.before is not None:
             equal_texts |= _map_if_equal(incoming.text, incoming.before, parsed_texts.contents)
@@ -372,13 +372,15 @@ def _is_overtaken(incoming: IncomingText, observed: DecisionObservations) -> boo
     )
 
 
-def _get_changed_titles(inbound: Inbound, state: State) -> tuple[TextId | None, TextId | None]:
-    """Return the ids of the item's new and known title, or two Nones if they are the same text or one is missing."""
+def _get_titles_to_compare(inbound: Inbound, state: State) -> tuple[TextId | None, TextId | None]:
+    """Return the ids of the item's new and known title, or two Nones if their words are not needed."""
     item = get_inbound_item(inbound)
     known_item = state.items.get(item.id) if item else None
-    if item is None or known_item is None or item.title == known_item.title:
+    if item is None or known_item is None:
         return None, None
-    return item.title, known_item.title
+    # Of two versions of one second, GitHub is asked which holds. The title in its answer must not look like an edit.
+    may_be_fetched = item.updated_at == known_item.updated_at and item != known_item
+    return (item.title, known_item.title) if may_be_fetched or item.title != known_item.title else (None, None)
 
 
 def _get_comparable_known_text(incoming: IncomingText) -> TextId | None:

@@ -131,9 +131,6 @@ def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> b
     """Return whether ``inbound`` only echoes a write by ecos. Opening, closing and reopening are no echoes."""
     if source is None or source.sender.id != situation.own_user:
         return False
-    # GitHub may deliver the label of an issue that ecos has filed before its opening, which then lacks the label.
-    if isinstance(inbound, ItemWritten) and inbound.label and inbound.item.id not in situation.known.items:
-        return False
     real_changes = (ItemChange.OPENED, *_CLOSE_OR_REOPEN)
     return not (isinstance(inbound, ItemWritten) and (inbound.change in real_changes or inbound.relayed))
 

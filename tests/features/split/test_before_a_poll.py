@@ -1,10 +1,11 @@
-"""Splits on a laptop that polls, before it has read the issues that it has just filed."""
+"""Splits on a laptop that polls, before a poll has brought the issues that it has just filed."""
 
 import pytest
 
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.split import comment
+from bot.features.split.facts import SPLITS
 from bot.lab.sandbox import acts
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
@@ -39,7 +40,7 @@ def propose_without_the_middle():
 def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
     laptop = propose_without_the_middle()
     laptop.run("approve")
-    assert laptop.get_item_id(FIRST) not in laptop.state.items
+    assert laptop.get_item_id(FIRST) in laptop.state.items
 
     laptop.run("split", HERE)
 
@@ -56,7 +57,7 @@ def test_split_adds_a_dependency_on_a_new_issue_that_is_not_polled_yet():
 
     laptop.run("approve")
 
-    assert laptop.get_item_id(MIDDLE) not in laptop.state.items
+    assert laptop.get_item_id(MIDDLE) in laptop.state.items
     assert "now depends on" in laptop.list_own_comments(HERE)[-1].body
     laptop.catch_up()
     assert (LAST, "depends-on", MIDDLE) in laptop.list_links()
@@ -85,10 +86,11 @@ def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
     assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T1 Générer les codes"]
 
 
-def test_plan_whose_filed_issues_are_not_polled_yet_is_not_the_persons_turn():
+def test_plan_whose_issues_are_being_filed_is_not_the_persons_turn():
     laptop = propose_without_the_middle()
-    laptop.run("approve")
-    assert laptop.get_item_id(FIRST) not in laptop.state.items
+    laptop.propose(Received(TerminalCommandSubmitted("anna", ("approve",))), "terminal:approval")
+    while not SPLITS.of(laptop.state):
+        laptop.step()
 
     turn = TurnFinder(view(laptop).work, NO_LIVE_FACTS).find_turn(laptop.get_item_id(HERE))
 

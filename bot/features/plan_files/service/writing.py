@@ -20,19 +20,15 @@ from bot.features.plan_files.stored_text import PlanTextSent
 from bot.features.split.passages.file_text import encode_file_text
 from bot.features.split.passages.tables import StoredFile
 from bot.features.split.planner_choice import has_planner
-from bot.github import reader
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
-from bot.messaging.group import append_with_retry
-from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
-from bot.record import codec
-from bot.record.inbound import Actor, DashboardCommandSubmitted, ItemChange, ItemWritten, Source
-from bot.record.payload import Done, Received
+from bot.record.inbound import Actor, DashboardCommandSubmitted
+from bot.record.payload import Done
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, IssueRef, ItemState, Permission, RepoId
+from bot.vocabulary import IssueId, ItemState, Permission, RepoId
 
 WRITE_TIMEOUT_SECONDS = 50.0
 """The time limit for all writes of one file together."""
@@ -137,27 +133,10 @@ def _has_file_version(issue: MasterIssue | None, file: PlanFile) -> bool:
 
 
 async def open_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
-    """Open the file's issue and read it into the state at once, since a poll may take a minute to bring it."""
+    """Open the file's issue, and wait until the state has it."""
     filed = (await _submit_write_request(calls, by, file, None)).details.get(IssueFiled)
     assert filed is not None, "a new issue has a number"
     item = IssueId(file.target, filed.number)
-    repository = calls.replica.state.repositories[file.target]
-    assert repository.installation is not None, "ecos has just written there"
-    call = reader.build_item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
-    fetched_issue = reader.read_item(await calls.ports.github.send(call))
-    if fetched_issue is None or item in calls.replica.state.items:
-        return item
-    title = calls.build_text(fetched_issue.title, item)
-    body = calls.build_text(fetched_issue.body or "", item)
-    written = ItemWritten(
-        Source(REREAD_DELIVERY, repository.installation, repository.snapshot, fetched_issue.author),
-        fetched_issue.to_snapshot(item.repo, title.id, body.id),
-        ItemChange.OPENED,  # Any other change by ecos is ignored as an echo.
-        imported=True,
-        marks=fetched_issue.marks,
-    )
-    cause = f"call:{calls.salt().hex()}"
-    await append_with_retry(calls.ports.log, codec.encode_as_proposal(Received(written), cause, (title, body)))
     await calls.replica.wait_until(lambda: item in calls.replica.state.items)
     return item
 
