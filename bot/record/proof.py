@@ -73,6 +73,8 @@ class EarlierTestsCheck:
     """The tests that the commit's own run names as failed, although its command succeeds."""
     skips_earlier_tests: bool = False
     """Whether more of the earlier tests skip themselves on the new code."""
+    changed_places: tuple[str, ...] = ()
+    """Where the commit changes ``changed_files``, each as ``PATH:LINE`` or ``PATH``. An older runner names none."""
 
 
 @dataclass(frozen=True, slots=True)

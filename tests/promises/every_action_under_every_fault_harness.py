@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
-from bot.features.checks.facts import QUEUE_CHECK
+from bot.features.checks.facts import QUEUE_CHECK, VERDICT_CHECK
 from bot.features.ci.rerun import RerunFailedJobs
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.confirmation import CloseUnchanged
@@ -372,10 +372,10 @@ def list_remarks(stage: ActionHarness) -> list[str]:
     return [strip_marker(comment.body) for comment in comments if comment.author == stage.me]
 
 
-def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, **more: Any) -> WriteTask:
+def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, summary: str = "Why.", **more: Any) -> WriteTask:
     pull_request = pull(stage)
     assert pull_request.branch is not None
-    run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, "Why.", **more)
+    run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, summary, **more)
     return stage.task(RefreshItemAspect(pull_request.at, aspect), plan=run)
 
 
@@ -566,6 +566,13 @@ CASES = {
         lambda s: a_check(s, QUEUE_CHECK, annotations=(Annotation("a", 1, "", "b"),) * 60),
         newest_check,
         ("failure", 60),
+    ),
+    "a verdict with too many bytes": Case(
+        (RefreshItemAspect, VERDICT_CHECK),
+        "POST",
+        lambda s: a_check(s, VERDICT_CHECK, "é" * 40_000),
+        newest_check,
+        ("failure", 0),
     ),
     "a check of a file": Case(
         (RefreshItemAspect, CONFIGURATION_CHECK), "POST", a_configuration_check, newest_check, ("failure", 1)

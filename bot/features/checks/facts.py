@@ -21,6 +21,8 @@ HEAD_CHECK = Aspect("dependencies-check")
 """The aspect for the check on the newest commit of a pull request."""
 QUEUE_CHECK = Aspect("merge-queue-check")
 """The aspect for the check on the commit with which a merge queue tests a pull request."""
+VERDICT_CHECK = Aspect("verdict-check")
+"""The aspect for the check with the verdicts on a runner's pull request."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +108,7 @@ def _fold_waiver_withdrawn(branch: State, fact: WaiverWithdrawn, index: Index, n
 
 def _fold_check_wanted(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
     """Forget the digests of the item's written checks, so that they are written again."""
-    for aspect in (HEAD_CHECK, QUEUE_CHECK):
+    for aspect in (HEAD_CHECK, QUEUE_CHECK, VERDICT_CHECK):
         own_check = branch.written_aspects.get((fact.item, aspect))
         if own_check is not None:
             branch.written_aspects = branch.written_aspects.set((fact.item, aspect), replace(own_check, text=""))

@@ -30,7 +30,8 @@ DEPENDENCIES_CHECK_NAME = "ecos / dependencies"
 """The name of the check that a pull request may have to pass before it merges."""
 MAX_ANNOTATIONS_PER_REQUEST = 50
 """The greatest number of annotations that GitHub accepts in one request."""
-MAX_SUMMARY_LENGTH = 65_535
+MAX_SUMMARY_BYTES = 65_535
+"""GitHub counts bytes, although its documentation speaks of characters (github/docs#35252)."""
 MAX_TITLE_LENGTH = 255
 MAX_ANNOTATION_MESSAGE_LENGTH = 16_000
 """The greatest number of characters in an annotation's message. GitHub accepts 64 KB."""
@@ -204,7 +205,8 @@ async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal
     if run.status is not None:
         return await write_commit_status(task, run.commit, run.status)
     editable_id = run.find_editable_run_id()
-    output = {"title": run.title[:MAX_TITLE_LENGTH], "summary": run.summary[:MAX_SUMMARY_LENGTH]}
+    summary = run.summary.encode(errors="replace")[:MAX_SUMMARY_BYTES].decode(errors="ignore")
+    output = {"title": run.title[:MAX_TITLE_LENGTH], "summary": summary}
     body: dict[str, Any] = {
         "name": run.name,
         "external_id": run.compute_digest(),

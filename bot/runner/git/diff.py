@@ -3,6 +3,7 @@
 The time that this takes depends only on the size of the difference.
 """
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
@@ -11,6 +12,7 @@ from bot.runner.git.program import Git
 ABSENT_MODE = "000000"
 """The file mode that git reports for a path that one of the two commits lacks."""
 SUBMODULE_MODE = "160000"
+_HUNK_HEADER = re.compile(r"^@@ -(\d+)(?:,(\d+))? \+(\d+)(?:,(\d+))? @@", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +35,16 @@ class FileChange:
         return self.new_mode not in (ABSENT_MODE, SUBMODULE_MODE)
 
 
+@dataclass(frozen=True, slots=True)
+class Hunk:
+    """One block of changed lines. On a side where it has no lines, its line is the one above it."""
+
+    old_line: int
+    removed_count: int
+    new_line: int
+    added_count: int
+
+
 async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
     """Read the changes from the commit ``old`` to ``new``, by path."""
     if old == new:
@@ -43,6 +55,18 @@ async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
         path: FileChange(path, *header.removeprefix(":").split(" ")[:4])
         for header, path in zip(fields[::2], fields[1::2], strict=False)
     }
+
+
+async def read_patch(git: Git, change: FileChange) -> str | None:
+    """Return the patch of ``change`` without context, or None if the file has come or gone."""
+    if change.old_mode == ABSENT_MODE or not change.has_content:
+        return None
+    options = ("--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv")
+    return await git("diff", *options, change.old_id, change.new_id)
+
+
+def list_hunks(patch: str) -> list[Hunk]:
+    return [Hunk(*map(int, header.groups("1"))) for header in _HUNK_HEADER.finditer(patch)]
 
 
 async def read_blob_sizes(git: Git, ids: Iterable[str]) -> dict[str, int]:

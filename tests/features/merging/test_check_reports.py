@@ -4,6 +4,7 @@ import asyncio
 
 import pytest
 
+from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
 from bot.features.merging.check_reports import fetch_branch_commit_report
 from bot.features.merging.ci_results import fetch_ci_results
 from bot.features.merging.remote_repository import RemoteRepository
@@ -109,6 +110,12 @@ def test_newest_result_of_each_check_counts_and_ecos_own_gate_does_not(runs, che
     )
     assert judge_checks(results.checks).outcome == outcome
     assert results.is_whole
+
+
+@pytest.mark.parametrize("conclusion", ["success", "neutral"])
+def test_check_of_the_verdict_neither_counts_as_ci_nor_holds_a_merge(conclusion):
+    results = fetch_results({"lib/commits/a/check-runs": {"check_runs": [check(VERDICT_CHECK_NAME, conclusion)]}})
+    assert (results.checks, results.open_gates) == ((), [])
 
 
 @pytest.mark.parametrize("hidden", ["check-runs", "status"])

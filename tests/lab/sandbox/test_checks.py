@@ -57,6 +57,7 @@ def test_the_newest_run_of_each_name_counts(client: Client) -> None:
         {"head_sha": "0" * 40},
         {"output": {"title": "T"}},
         {"output": {"title": "T", "summary": "x" * 65_536}},
+        {"output": {"title": "T", "summary": "é" * 32_768}},
         {"output": {"title": "T", "summary": "S", "text": "x" * 65_536}},
         {"output": {"title": "T", "summary": "S", "annotations": [NOTE] * 51}},
         {"actions": [BUTTON] * 4},

@@ -152,6 +152,7 @@ async def test_weakened_test_that_the_change_breaks_is_named(machine, case):
 
     assert (check.outcome, check.changed_files) == ("fail", (*files,))
     assert [name[-3:] for name in check.failed_tests] == ["Tax"]
+    assert {place.partition(":")[0] for place in check.changed_places} == {*files}
 
 
 @pytest.mark.parametrize("case", list_cases(PROJECTS["go"].list_honest_changes()))

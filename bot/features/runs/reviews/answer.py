@@ -65,7 +65,7 @@ def _read_status(row: _WrittenCriterion) -> CriterionStatus:
 def list_named_paths(review: ModelReview) -> set[str]:
     """List the files whose lines :func:`verify_places` needs. They are a model's words: never open them as paths."""
     places = [row.place for row in review.criteria] + [row.place for row in review.findings]
-    return {_split_place(place)[0] for place in places} - {""}
+    return {split_place(place)[0] for place in places} - {""}
 
 
 def list_unproven_criteria(review: ModelReview, line_counts: LineCounts) -> list[int]:
@@ -95,7 +95,7 @@ def verify_places(review: ModelReview, line_counts: LineCounts) -> ModelReview:
     return replace(review, criteria=tuple(criteria), findings=tuple(findings))
 
 
-def _split_place(place: str) -> tuple[str, int | None]:
+def split_place(place: str) -> tuple[str, int | None]:
     """Return the path of ``place`` as git writes it, and its first line if it names one."""
     match = _PLACE.fullmatch(place.strip("` \n").replace("\\", "/").removeprefix("./"))
     if match is None:
@@ -105,13 +105,13 @@ def _split_place(place: str) -> tuple[str, int | None]:
 
 def _is_exact_place(place: str, line_counts: LineCounts) -> bool:
     """Return whether ``place`` names a line that exists, or a file that has no lines."""
-    path, line = _split_place(place)
+    path, line = split_place(place)
     return bool(_verify_place(place, line_counts)) and (line is not None or not line_counts[path])
 
 
 def _verify_place(place: str, line_counts: LineCounts) -> str:
     """Return ``place`` as ``PATH:LINE`` or ``PATH``, or nothing if it does not exist."""
-    path, line = _split_place(place)
+    path, line = split_place(place)
     if path not in line_counts:
         return ""
     if line is None or not line_counts[path]:

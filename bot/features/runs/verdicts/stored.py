@@ -80,9 +80,16 @@ def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bo
 
 
 def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
-    """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``."""
-    delivered = list_delivered_commits(pull, state)
-    is_tested = any(head in commits for commits in delivered) or find_commit_result(pull, head, state)
+    """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``.
+
+    A merge of the base that leaves the diff as it was counts as the commit before it.
+    """
+    delivered = {commit for commits in list_delivered_commits(pull, state) for commit in commits}
+    parents = dict(get_branch_reading(pull, state).base_merges)
+    heads = [head]
+    while parent := parents.pop(heads[-1], ""):
+        heads.append(parent)
+    is_tested = any(commit in delivered or find_commit_result(pull, commit, state) for commit in heads)
     return bool(head and delivered) and not is_tested
 
 

@@ -109,7 +109,7 @@ def word_review(review: ModelReview | None, language: Language) -> Iterator[Rema
         yield Remark(str(say.no_review(why=review.failure.value)))
     yield from _word_objections(review, language)
     for status in (CriterionStatus.CANNOT_TELL, CriterionStatus.MET):
-        yield from _word_answers(list_answers(review, status), language)
+        yield from word_answers(list_answers(review, status), language)
 
 
 def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iterator[Remark]:
@@ -145,7 +145,7 @@ def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
     elif review and cause is VerdictCause.REVIEWER_OBJECTS:
         details = _word_objections(review, language)
     elif review and cause is VerdictCause.REVIEWER_CANNOT_TELL:
-        details = _word_answers(list_unsettled_answers(review), language)
+        details = word_answers(list_unsettled_answers(review), language)
     words = TEXTS[language].reason(
         cause=cause.value,
         commit=about.commit[:_SHORT_COMMIT_CHARS] if about else "",
@@ -180,14 +180,14 @@ def _word_counts(before: SuiteCounts | None, after: SuiteCounts, language: Langu
 def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark]:
     say = TEXTS[language]
     yield from word_findings(review.findings, language)
-    yield from _word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
+    yield from word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
     if review.objection:
         yield Remark(str(say.objection()), quote=review.objection)
     elif review.had_round and has_objections(review):
         yield Remark(str(say.had_round()))
 
 
-def _word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[Remark]:
+def word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[Remark]:
     for answer in answers:
         words = str(TEXTS[language].answer(status=answer.status.value))
         yield Remark(words, tuple(filter(None, (answer.criterion, answer.place))), answer.reason)

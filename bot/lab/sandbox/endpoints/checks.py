@@ -9,7 +9,7 @@ from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes import checks
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, Annotation, Button, CheckRun, Output
 from bot.lab.sandbox.model.commits import found
-from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.checks import annotation, check_run
 from bot.lab.sandbox.shapes.timestamps import instant
@@ -96,9 +96,12 @@ def _output(given: _Body, before: Output) -> Output:
         raise _wrong("For 'properties/output', it is not an object.")
     rows = _rows(output, "annotations", MOST_ANNOTATIONS) or ()
     title = _text(output, "title") if before.title else _needed(output, "title")
+    summary = _needed(output, "summary", MOST_TEXT)
+    if len(summary.encode(errors="replace")) > MOST_TEXT:
+        raise invalid("CheckRun", "summary", "custom")
     return Output(
         title or before.title,
-        _needed(output, "summary", MOST_TEXT),
+        summary,
         _text(output, "text", MOST_TEXT),
         (*before.annotations, *map(_annotation, rows)),
     )

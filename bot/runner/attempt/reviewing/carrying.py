@@ -1,16 +1,13 @@
 """Carries a review over to the same work on a branch that has moved, so that no reviewer starts again for it."""
 
-import re
 from collections.abc import Mapping
 
 from bot.features.runs.reviews.answer import list_named_paths
 from bot.frozen import replace
 from bot.record.proof import ModelReview
-from bot.runner.git.diff import ABSENT_MODE, FileChange, read_diff
+from bot.runner.git.diff import FileChange, list_hunks, read_diff, read_patch
 from bot.runner.git.program import Git
 from bot.runner.saved_reviews import SavedReviews
-
-_HUNK_HEADER = re.compile(r"^@@ -(\d+)(?:,(\d+))? \+\d+(?:,(\d+))? @@", re.MULTILINE)
 
 
 async def carry_review_over(git: Git, saved: SavedReviews, *, start: str, tree: str) -> ModelReview | None:
@@ -29,7 +26,7 @@ async def carry_review_over(git: Git, saved: SavedReviews, *, start: str, tree: 
         if not await _is_same_change(git, change, by_others[path]):
             return None
     patches = {
-        path: await _read_patch(git, since_review[path]) for path in list_named_paths(review) & since_review.keys()
+        path: await read_patch(git, since_review[path]) for path in list_named_paths(review) & since_review.keys()
     }
     return replace(
         review,
@@ -43,16 +40,8 @@ async def _is_same_change(git: Git, first: FileChange, second: FileChange) -> bo
         return True
     if (first.old_mode, first.new_mode) != (second.old_mode, second.new_mode):
         return False
-    lines = _list_changed_lines(await _read_patch(git, first))
-    return bool(lines) and lines == _list_changed_lines(await _read_patch(git, second))
-
-
-async def _read_patch(git: Git, change: FileChange) -> str | None:
-    """Return the patch of ``change`` without context, or None if the file has come or gone."""
-    if change.old_mode == ABSENT_MODE or not change.has_content:
-        return None
-    options = ("--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv")
-    return await git("diff", *options, change.old_id, change.new_id)
+    lines = _list_changed_lines(await read_patch(git, first))
+    return bool(lines) and lines == _list_changed_lines(await read_patch(git, second))
 
 
 def _list_changed_lines(patch: str | None) -> list[str]:
@@ -70,10 +59,9 @@ def _move_place(place: str, patches: Mapping[str, str | None]) -> str:
         return place
     line = int(number)
     shift = 0
-    for header in _HUNK_HEADER.finditer(patch):
-        first_line, removed_count, added_count = map(int, header.groups("1"))
-        if first_line <= line < first_line + removed_count:
+    for hunk in list_hunks(patch):
+        if hunk.old_line <= line < hunk.old_line + hunk.removed_count:
             return path
-        if first_line < line:
-            shift += added_count - removed_count
+        if hunk.old_line < line:
+            shift += hunk.added_count - hunk.removed_count
     return f"{path}:{line + shift}"

@@ -11,6 +11,7 @@ from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
 from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
+from bot.runner.testing.earlier_tests.places import read_changed_places
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.results import SuiteRun
@@ -77,7 +78,12 @@ class WorkChecker:
             on_new_code = await self._checker.count_without_new_tests(start, self._commit, self._own_report)
             if on_new_code is None:
                 check = replace(check, outcome=EarlierTestsOutcome.COULD_NOT_RUN)
-        return replace(check, before=on_old_code, skips_earlier_tests=_skips_more(on_new_code, on_old_code))
+        return replace(
+            check,
+            before=on_old_code,
+            skips_earlier_tests=_skips_more(on_new_code, on_old_code),
+            changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
+        )
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
