@@ -278,12 +278,14 @@ class SplitLookups(TextTrustChecker):
             TheoryFact(FactId(f"T{number}"), PlanLineKind.TASK, line.words, ticked=False)
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
-        _, body = await self.attribute_title_and_body(self._plan)
+        title, body = await self.attribute_title_and_body(self._plan)
         # The text must be the version whose author was checked.
         is_unchanged = self.state.items.get(self._plan, snapshot).body == snapshot.body
         if not is_unchanged:
             return await self.build_brief(purpose, needs_text=needs_text)
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
+        if snapshot.body is None:  # The sentence in its title is the whole plan.
+            text = title.get_readable_text() or ""
         work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)
         chosen = list_given_repositories(self._plan, audience)
