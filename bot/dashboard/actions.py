@@ -17,7 +17,6 @@ from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_pr
 from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.offers import (
     act_as_operator,
-    list_issues_to_request,
     may_start_agents,
     record_together_choice,
 )
@@ -50,7 +49,7 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, TextId
-from bot.work.runnable import is_plan
+from bot.work.runnable import is_plan, list_issues_to_request
 
 _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "

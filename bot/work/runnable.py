@@ -1,8 +1,10 @@
 """Finds the issues that agents get when a person asks to run an issue or a plan."""
 
+from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
+from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
@@ -23,4 +25,14 @@ def list_issues_to_run(item: IssueId, work: WorkModel) -> list[IssueId]:
         and issue not in work.masters
         and not is_manual_step(issue, work.state)
         and not (issue != item and work.find_open_child_work_items(issue))
+    ]
+
+
+def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
+    """List the issues that a start of ``item`` requests: those that nobody has taken, put on hold or requested."""
+    return [
+        issue
+        for issue in list_issues_to_run(item, work)
+        if work.get_status(issue) in (WorkStatus.READY, WorkStatus.BLOCKED)
+        and not is_run_requested(issue, "", work.state)
     ]

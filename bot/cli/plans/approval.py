@@ -64,8 +64,11 @@ def approve_draft(
     together: bool | None,
 ) -> int:
     """Approve the draft that ``words`` name, and return the exit code. No finding stops a script."""
-    if not isinstance(parse_command_words(environment, ("approve", *words)), Approve):
+    command = parse_command_words(environment, ("approve", *words))
+    if not isinstance(command, Approve):
         return send_approval(environment, words)  # Its answer names the wrong word.
+    if together is None:
+        together = command.together  # Options may be written without dashes.
     split = _find_split(environment, words)
     if split is None and together is not None:
         raise UserMistake(

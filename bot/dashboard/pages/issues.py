@@ -9,7 +9,6 @@ from bot.dashboard.runs.rows import AttemptRow, RunRow
 from bot.dashboard.starting.offers import (
     StartButtons,
     act_as_operator,
-    list_issues_to_request,
     may_start_agents,
     offer_buttons,
 )
@@ -36,7 +35,7 @@ from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
-from bot.work.runnable import is_plan
+from bot.work.runnable import is_plan, list_issues_to_request
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
 

@@ -34,7 +34,7 @@ from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
-from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
+from bot.dashboard.starting.offers import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
@@ -47,6 +47,7 @@ from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
 from bot.system.local_time import to_local_time
 from bot.vocabulary import Index, Instant, IssueId
+from bot.work.runnable import list_issues_to_request
 
 Body = TypeVar("Body")
 

@@ -18,13 +18,11 @@ from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
-from bot.state.feature_tables.run_requests import is_run_requested
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
-from bot.work.reasons import WorkStatus
-from bot.work.runnable import is_plan, list_issues_to_run
-from bot.work.status import WorkModel, is_open_issue_in_served_repo
+from bot.work.runnable import is_plan
+from bot.work.status import is_open_issue_in_served_repo
 
 
 class StartButtons(TypedDict):
@@ -40,18 +38,6 @@ class StartButtons(TypedDict):
     progress: DraftProgress | None
     proposal: str | None
     """The URL of a proposal that waits."""
-
-
-def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the issues that the Run button of ``item`` would request: those that nobody has taken, put on hold
-    or requested.
-    """
-    return [
-        issue
-        for issue in list_issues_to_run(item, work)
-        if work.get_status(issue) in (WorkStatus.READY, WorkStatus.BLOCKED)
-        and not is_run_requested(issue, "", work.state)
-    ]
 
 
 async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:

@@ -47,7 +47,7 @@ class RunCalled(FeatureInbound):
 
 @kind("run-requested")
 class RunRequested(Fact):
-    """The operator has asked that an agent works on ``item``, so agents may take it without a label."""
+    """A person has asked that an agent works on ``item``, so agents may take it without a label."""
 
     item: IssueId
     request: RunRequest

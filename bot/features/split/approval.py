@@ -162,7 +162,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             repos |= {item.repo for part in parts for item in part.holds_up}
             run_options = read_run_options(draft.item, asked.state)
             repos.update(run_options.repos)
-            by, writable = await _fetch_writable_repos(sorted(repos), asked, asking)
+            by, writable = await fetch_writable_repos(sorted(repos), asked, asking)
             mistakes += await _check_issues_enabled(parts, asked, asking)
             reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
             details.append(
@@ -324,10 +324,10 @@ async def _check_issues_enabled(
     return tuple(SplitMistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
 
 
-async def _fetch_writable_repos(
+async def fetch_writable_repos(
     repos: list[RepoId], asked: GatherRequest, asking: GatherSources
 ) -> tuple[UserId, tuple[RepoId, ...]]:
-    """Return the approver's id, and those of ``repos`` in which GitHub lets the approver write."""
+    """Return the id of whoever approves or gives a command, and those of ``repos`` in which they may write."""
     inbound = asked.inbound
     source = get_inbound_source(asked.inbound)
     sender = source.sender if source else DASHBOARD_OPERATOR

@@ -9,6 +9,7 @@ from bot.commands.command import Command
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Action
 from bot.record.fact import Fact
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
@@ -75,6 +76,8 @@ class CommandAnswer:
     """Whether the command did not do what it asks for. A message that is ``failed`` implies this."""
     is_for_other_ledgers: bool = False
     """Whether the command failed only because this ledger lacks something, so that another ledger has to run it."""
+    actions: tuple[Action, ...] = ()
+    """The writes on GitHub that a command in a thread asks for, besides its reply."""
 
 
 @dataclass(frozen=True, slots=True)

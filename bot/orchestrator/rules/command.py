@@ -106,9 +106,10 @@ def _handle_text_commands(update: TextUpdate, repository: RepositorySnapshot, si
         *removed_reactions,
         *correction.add_reaction(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET),
     )
+    writes = [action for answered in answers for action in answered.actions]
     if is_reply_muted:  # a reaction notifies nobody
         facts.append(ReplyWithheld(origin.item, muted=True))
-        return Decision(tuple(facts), reaction_actions)
+        return Decision(tuple(facts), (*writes, *reaction_actions))
     actions: list[Action] = [*correction.add_reaction(origin, Reaction.EYES)]
     truncation_notices = list_truncation_notices(update, repository, situation)
     messages = _collect_messages(answers) + truncation_notices
@@ -121,7 +122,7 @@ def _handle_text_commands(update: TextUpdate, repository: RepositorySnapshot, si
     elif messages:
         facts.append(ReplyWithheld(origin.item))
         actions += reply_limit.build_limit_notice(origin.item, situation)
-    return Decision(tuple(facts), (*actions, *reaction_actions))
+    return Decision(tuple(facts), (*actions, *writes, *reaction_actions))
 
 
 def _list_exempt_from_failure(digests: Sequence[str], answers: Sequence[CommandAnswer]) -> tuple[str, ...]:

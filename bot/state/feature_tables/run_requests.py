@@ -1,4 +1,4 @@
-"""The table of the issues on which the operator has asked an agent to work.
+"""The table of the issues on which a person has asked an agent to work.
 
 ``features/runs`` writes it, and ``features/plan_files`` does for a sentence that needs no plan.
 """
@@ -20,7 +20,7 @@ _get_cached_label_digest = lru_cache(maxsize=1)(hash_label_as_skill)
 
 @dataclass(frozen=True, slots=True)
 class RunRequest:
-    """The operator's request that an agent work on an issue.
+    """A person's request that an agent work on an issue.
 
     It stands in for the label that a runner needs, and it ends when somebody removes that label.
     """

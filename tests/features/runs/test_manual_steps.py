@@ -3,7 +3,6 @@
 import pytest
 
 from bot.cli.up.needs import NeedsTracker
-from bot.dashboard.starting.offers import list_issues_to_request
 from bot.errors import UserMistake
 from bot.features.awareness.needs import NeedKind, describe_entry
 from bot.features.awareness.ranking import list_signals
@@ -12,6 +11,7 @@ from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.vocabulary import Duration, Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
+from bot.work.runnable import list_issues_to_request
 from tests.features.awareness.needs_harness import read_needs, view
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.features.runs.requests_harness import STRICT

@@ -8,7 +8,7 @@ from bot.features.drafts.facts import Cited, DraftApproved
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
-from bot.features.split.approval import SplitRead, _fetch_writable_repos, approve_split, is_split_stale
+from bot.features.split.approval import SplitRead, approve_split, fetch_writable_repos, is_split_stale
 from bot.features.split.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
 from bot.features.split.rules import SplitAdvanced, decide_split_advanced
 from bot.features.split.texts import SplitMistake, SplitRefused
@@ -123,7 +123,7 @@ async def test_github_is_asked_where_the_approver_may_write_however_they_approve
         return [await github.send(call) for call in calls]
 
     asked = SimpleNamespace(inbound=inbound, state=github.state, own=INSTALLATION)
-    found = await _fetch_writable_repos([API, WEB, DOCS], asked, SimpleNamespace(send_calls=send_calls))
+    found = await fetch_writable_repos([API, WEB, DOCS], asked, SimpleNamespace(send_calls=send_calls))
     assert found == (approver, writable)
 
 
