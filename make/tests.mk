@@ -1,12 +1,12 @@
 # The tests and measurements that make test and make test-slow leave out. CONTRIBUTING.md says when to run which.
 
-.PHONY: test-long test-windows test-faults test-sessions test-browser test-redis test-agents test-install check-tag
+.PHONY: test-long test-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
 .PHONY: links matching related references fuzz reach
 
 # The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
 # .github/workflows/long.yml.
 LONG_PARTS := simulation-1 replica-1 replica-2 properties-1 properties-2 processes-1 processes-2 groups-1 groups-2
-LONG_PARTS += merges-1 merges-2 merges-3 pins-1 pins-2 pins-3 talk-1 windows-1
+LONG_PARTS += merges-1 merges-2 merges-3 pins-1 pins-2 pins-3 talk-1 windows-1 action-1
 LONG_PARTS += rest-1 rest-2 rest-3 rest-4 rest-5 rest-6 rest-7 rest-8
 AREA = $(firstword $(subst -, ,$(1)))
 SLICE = $(lastword $(subst -, ,$(1)))/$(words $(filter $(call AREA,$(1))-%,$(LONG_PARTS)))
@@ -37,6 +37,7 @@ long-%:
 	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) --slice $(call SLICE,$*) $(or $(call PATHS,$*),$(REST))
 
 long-windows-1: test-windows ;
+long-action-1: test-action ;
 
 # The tests run under Wine too, as the workflow runs them on Windows. Wine needs pipes for input and output.
 WINE = true | env -u PYTHONPATH $(WINDOWS)/wine $(WINDOWS)/venv/Scripts/python.exe
@@ -68,6 +69,10 @@ test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (
 test-agents: setup $(AGENTS)/.installed ## seven real coding agents with a scripted model, without a network; ONLY=kilo for one (2.3 GB; needs Linux on x86-64, iproute2, and micromamba or conda)
 	ECOS_LONG=1 unshare --map-root-user --net sh -c \
 	  'ip link set lo up && exec $(PYTEST) tests/runner/real_agents -k "$(ONLY)"'
+
+test-action: $(VENV)/.installed $(ACT)/.installed ## the shipped Action under act, without a network (needs Linux on x86-64, iproute2, and micromamba or conda)
+	ECOS_LONG=1 unshare --map-root-user --net sh -c \
+	  'ip link set lo up && exec $(BIN)/pytest -q tests/end_to_end/test_action_under_act.py'
 
 # The git URL gives the last commit, and the wheel what is on disk. As for a user, no lock chooses the dependencies.
 test-install: $(VENV)/.installed ## ecos demo, scan and up from a wheel and a git URL; INSTALL_PYTHON=python3.13 for another Python

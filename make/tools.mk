@@ -11,6 +11,7 @@ REDIS := .redis
 FUZZ := .fuzz
 WINDOWS := .windows
 AGENTS := $(CLIENTS)/agents
+ACT := $(CLIENTS)/act
 CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
 
 # Without redis-server or etcd, pytest skips the tests that need it and says so. With REDIS_SERVER=PROGRAM and
@@ -109,6 +110,23 @@ $(AGENTS)/.installed: $(VERSIONS) | $(UV)
 	@mkdir -p $(@D)/bin
 	@ln -sf ../runtime/bin/node ../aider/bin/aider ../node_modules/opencode-linux-x64/bin/opencode \
 	  $(addprefix ../node_modules/.bin/,kilo codex qwen goose gemini) $(@D)/bin
+	@touch $@
+
+# The job has no network, so all that it would download is fetched here: Python, the locked packages, and the pinned actions.
+ACTION_FILE := .github/actions/check/action.yml
+ACTIONS_URL ?= https://github.com
+$(ACT)/.installed: $(VERSIONS) $(ACTION_FILE) requirements/base.txt requirements/dev.txt
+	@[ -n "$(CONDA)" ] || { echo 'make test-action needs micromamba, mamba or conda' >&2; exit 1; }
+	@echo 'Installing act, and what the Action downloads, into $(@D)'
+	@rm -rf $(@D)
+	@$(CONDA_CREATE) act=0.2.87 nodejs=24 python=3.13 pip --prefix "$(abspath $(@D))/runtime" >/dev/null
+	@$(call PRINT_LOCK_ENTRY,flit-core) requirements/dev.txt > $(@D)/build.txt
+	@$(@D)/runtime/bin/python -m pip download $(LOCKED) --dest $(@D)/wheels -r requirements/base.txt -r $(@D)/build.txt
+	@set -e; for action in $$(awk '$$1 == "uses:" { print $$2 }' $(ACTION_FILE)); do \
+	  git init --quiet "$(@D)/$$action"; \
+	  git -C "$(@D)/$$action" fetch --quiet --depth 1 "$(ACTIONS_URL)/$${action%@*}" "$${action#*@}"; \
+	  git -C "$(@D)/$$action" checkout --quiet FETCH_HEAD; \
+	done
 	@touch $@
 
 LLAMA := $(CLIENTS)/llama

@@ -22,7 +22,7 @@ jobs:
         part:
           [
             simulation-1, replica-1, replica-2, properties-1, properties-2, processes-1, processes-2, groups-1, groups-2,
-            merges-1, merges-2, merges-3, pins-1, pins-2, pins-3, talk-1, windows-1,
+            merges-1, merges-2, merges-3, pins-1, pins-2, pins-3, talk-1, windows-1, action-1,
             rest-1, rest-2, rest-3, rest-4, rest-5, rest-6, rest-7, rest-8,
           ]
     steps:
@@ -44,7 +44,7 @@ jobs:
           sudo apt-get install --yes --no-install-recommends bubblewrap
           sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
           echo "$CONDA/condabin" >> "$GITHUB_PATH"
-        if: startsWith(matrix.part, 'rest-')
+        if: startsWith(matrix.part, 'rest-') || matrix.part == 'action-1'
       - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance

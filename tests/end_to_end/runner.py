@@ -39,17 +39,17 @@ class FakeActionsRunner:
         """The Markdown that the steps wrote to the job summary."""
         return (self.folder / "summary.md").read_text("utf-8")
 
-    async def run(self, inputs: Mapping[str, Any], *skipped: str) -> int:
+    async def run(self, inputs: Mapping[str, Any]) -> int:
         """Run the action's shell steps, and return the exit code of the first step that fails, or 0.
 
-        ``inputs`` are the inputs that a workflow sets. ``skipped`` are the ids of the steps to leave out.
+        ``inputs`` are the inputs that a workflow sets. The step that installs ecos is left out.
         """
         action = yaml.safe_load(ACTION_FILE.read_text("utf-8"))
         assert inputs.keys() <= action["inputs"].keys()
         for name, row in action["inputs"].items():
             self.context[f"inputs.{name}"] = self._expand_expressions(str(inputs.get(name, row["default"])))
         for step in action["runs"]["steps"]:
-            if "run" in step and step["id"] not in skipped:
+            if "run" in step and step["id"] != "install":
                 code = await self._run_step(step)
                 if code:
                     return code

@@ -4,7 +4,6 @@ import json
 import re
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -13,28 +12,20 @@ import yaml
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.system.clock import wall_clock
 from tests.cli.living import LiveSandbox, open_live_sandbox
-from tests.end_to_end.check_harness import KIVA, STORY, build_token_environment
+from tests.end_to_end.action_harness import build_job_token_environment, load_example_workflow, trigger_event
+from tests.end_to_end.check_harness import KIVA, STORY
 from tests.end_to_end.process import ROOT, get_fork_client_command
 from tests.end_to_end.runner import ACTION_FILE, FakeActionsRunner
 
 pytestmark = pytest.mark.anyio
 
 
-def load_example_workflow() -> dict[str, Any]:
-    """Return the first example workflow in docs/reference/checks.md."""
-    page = (ROOT / "docs/reference/checks.md").read_text("utf-8")
-    found: dict[str, Any] = yaml.safe_load(page.partition("```yaml\n")[2].partition("```")[0])
-    return found
-
-
 def build_job_runner(life: LiveSandbox, folder: Path, event: str, payload: dict[str, Any]) -> FakeActionsRunner:
     """Return a runner for a job of the example workflow, whose token has the permissions that the workflow names."""
     (folder / "temp/ecos/bin").mkdir(parents=True)
     (folder / "event.json").write_text(json.dumps(payload))
-    held = {name.replace("-", "_"): level for name, level in load_example_workflow()["permissions"].items()}
-    job = build_token_environment(life, repositories=["KIVA"], permissions=held)
+    job = build_job_token_environment(life)
     variables = {
         "GITHUB_API_URL": job["GITHUB_API_URL"],
         "GITHUB_EVENT_NAME": event,
@@ -44,18 +35,8 @@ def build_job_runner(life: LiveSandbox, folder: Path, event: str, payload: dict[
     context = {
         "github.token": job["GITHUB_TOKEN"],
         "github.action_path": str(ACTION_FILE.parent),
-        "steps.python.outputs.python-path": sys.executable,
     }
     return FakeActionsRunner(folder, variables, context)
-
-
-def trigger_event(life: LiveSandbox, event: str, act: acts.Act) -> dict[str, Any]:
-    """Perform ``act``, and return the payload of the resulting event as a workflow receives it."""
-    now = wall_clock()
-    life.world.act(act, now)
-    hook = next(webhook for webhook in life.world.due_webhooks(now) if webhook.event == event)
-    payload: dict[str, Any] = json.loads(hook.body)
-    return {key: value for key, value in payload.items() if key != "installation"}
 
 
 def edit_pull_body(life: LiveSandbox, body: str) -> dict[str, Any]:
@@ -97,13 +78,13 @@ async def test_github_action_fails_while_the_pull_request_has_open_dependencies(
         job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31"))
         provide_ecos(job)
 
-        waits = await job.run(get_example_inputs(), "install")
-        informs = await job.run({"level": "advise"}, "install")
-        other = await job.run({**get_example_inputs(), "pull-request": "gerivdb/KIVA#13"}, "install")
+        waits = await job.run(get_example_inputs())
+        informs = await job.run({"level": "advise"})
+        other = await job.run({**get_example_inputs(), "pull-request": "gerivdb/KIVA#13"})
         queued = trigger_event(life, "merge_group", acts.QueuePull("anna", KIVA, 13))
         (tmp_path / "event.json").write_text(json.dumps(queued))
         job.variables["GITHUB_EVENT_NAME"] = "merge_group"
-        merges = await job.run(get_example_inputs(), "install")
+        merges = await job.run(get_example_inputs())
 
     assert (waits, informs, other, merges) == (1, 0, 0, 0), job.out
     assert "::error title=ecos / dependencies::Waits for WAZAA#31\n" in job.out
@@ -121,27 +102,16 @@ async def test_github_action_fails_for_config_errors_only_if_the_file_changed(
         provide_ecos(job)
         check_out(tmp_path, "checks: observe\n", "language: en\n'##[error]x': 1\n")
 
-        wrong = await job.run(get_example_inputs(), "install")
+        wrong = await job.run(get_example_inputs())
         told, job.out = job.out, ""
         check_out(tmp_path, "checks: gates\n", "checks: gates\n")
-        unchanged = await job.run(get_example_inputs(), "install")
+        unchanged = await job.run(get_example_inputs())
 
     assert (wrong, unchanged) == (1, 0), told + job.out
     (found,) = re.findall(matcher["pattern"][0]["regexp"], told, re.MULTILINE)
     assert found[:3] == (".ecos/.github/ecos.yml", "2", "error")
     (stop,) = re.findall(r"^::stop-commands::(\w{32})$", told, re.MULTILINE)
     assert "##[error]x" in told.partition(stop)[2].partition(f"::{stop}::")[0]
-
-
-@pytest.mark.long
-async def test_github_action_installs_ecos_and_runs_the_check(tmp_path: Path, observer: Observer | None) -> None:
-    async with open_live_sandbox(tmp_path, observer, STORY) as life:
-        job = build_job_runner(life, tmp_path, "pull_request", edit_pull_body(life, "Depends-On: WAZAA#31"))
-
-        code = await job.run(get_example_inputs())
-
-    assert code == 1, job.out
-    assert "::error title=ecos / dependencies::Waits for WAZAA#31\n" in job.out
 
 
 def test_github_action_and_its_examples_pin_actions_by_commit_sha() -> None:
