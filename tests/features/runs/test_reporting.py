@@ -51,26 +51,24 @@ def compute_runner_metrics(harness: RunHarness, since: int = 0) -> MetricValues:
 
 def test_run_comment_says_when_the_agent_opened_a_pull_request_but_did_not_finish():
     harness = RunHarness()
-    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.end(harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True, dollars=1.25)
     harness.wait(10 * MINUTE)
     (text,) = read_run_comments(harness)
     assert "| pull request opened, but the agent did not finish |" in text
+    assert text.startswith(f"**An agent opened [WAZAA\\#{NUMBER}](")
+    assert "1.25" not in text
+    assert "laptop" not in text
 
 
-def test_short_agent_run_makes_one_github_write() -> None:
+def test_run_that_simply_succeeds_gets_no_comment() -> None:
     harness = RunHarness()
-    before, job = len([*harness.iter_app_writes()]), harness.job()
+    job = harness.job()
     harness.wait(10_000)
     harness.beat(job, 8, 1.25)
     harness.deliver(job)
     harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
-    (text,) = read_run_comments(harness)
-    assert text.startswith(f"**An agent opened [WAZAA\\#{NUMBER}](")
-    assert "| 8 s | pull request opened |" in text
-    assert "1.25" not in text
-    assert "laptop" not in text
-    assert list_write_kinds(harness, before) == ["comment-created"]
+    assert harness.list_own_comments(harness.issue) == []
     assert compute_runner_metrics(harness) == {
         **dict.fromkeys(("attempts", "issues", "merged", "attempts-per-merge"), 1),
         **dict.fromkeys(("cost", "cost-per-merge"), 1.25),
@@ -103,12 +101,14 @@ def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out(
     harness = RunHarness()
     harness.limit(attempts=2)
     send_heartbeats(harness, 2, job := harness.job())
+    assert read_run_comments(harness) == []
+    harness.end(job, AgentAttemptEnding.TESTS_FAILED)
+    send_heartbeats(harness, 3, job := harness.job())
     (running,) = read_run_comments(harness)
     assert "An agent works on this issue" in running
     assert "| running |" in running
 
-    harness.end(job, AgentAttemptEnding.TESTS_FAILED)
-    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
+    harness.end(job, AgentAttemptEnding.CRASHED)
     harness.crash_and_restart()
     harness.settle()
 
@@ -116,7 +116,7 @@ def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out(
     assert "Its attempts are used up" in ended
     assert [line.split("|")[-3:-1] for line in ended.splitlines() if PROFILE in line] == [
         [" 2 min ", " the tests failed "],
-        [" 0 s ", " the agent crashed "],
+        [" 3 min ", " the agent crashed "],
     ]
     assert "has a question" in render_brief_lines(harness)[0]
 

@@ -34,6 +34,23 @@ TEXTS = MessageTemplates(__file__)
 RUN_COMMENT = Aspect("run")
 SHORT_ATTEMPT_DURATION = MINUTE
 """An attempt that ends within this time is shown only with its result, which saves a write."""
+_CALM_ENDINGS = (
+    None,
+    AgentAttemptEnding.PULL_REQUEST,
+    AgentAttemptEnding.REPLIED,
+    AgentAttemptEnding.ASKED,
+    AgentAttemptEnding.BLOCKED,
+    AgentAttemptEnding.STOPPED,
+)
+"""An attempt that runs, or ends like this, has not failed. GitHub shows its result elsewhere."""
+
+
+def _needs_comment(item: IssueId, state: State) -> bool:
+    """Return whether an attempt at ``item`` has failed, or the comment exists already."""
+    run = AGENT_RUNS.of(state).get(item)
+    attempts = run.attempts if run else ()
+    has_failed = any(attempt.broke_off or attempt.ending not in _CALM_ENDINGS for attempt in attempts)
+    return has_failed or (item, RUN_COMMENT) in state.written_aspects
 
 
 def render_run_comment(item: IssueId, audience: Audience) -> str | None:
@@ -42,6 +59,8 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
     """
     run = AGENT_RUNS.of(audience.state).get(item)
     if run is None or not run.attempts or not is_adopted(item.repo, audience.state):
+        return None
+    if not _needs_comment(item, audience.state):
         return None
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
     return str(
@@ -87,7 +106,9 @@ def _list_due_refreshes(inbound: Inbound, situation: Situation, changes: Decisio
         must_be_deleted = (item, RUN_COMMENT) in state.written_aspects and not is_adopted(item.repo, state)
         if must_be_deleted or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
-    yield from (RefreshItemAspect(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
+    for item in sorted(items):
+        if item in state.items and _needs_comment(item, state):
+            yield RefreshItemAspect(item, RUN_COMMENT)
 
 
 def _attach_comment_text(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
