@@ -61,4 +61,5 @@ def describe_half_merge(half: HalfMerge, audience: Audience, language: Language)
         name=str(audience.render_short_name(half.plan)),
         merged=Markdown(", ").join(merged),
         stopped=Markdown(" ").join(stopped),
+        in_thread=audience.where is not None,
     )

@@ -27,7 +27,7 @@ from bot.features.runs.limits import build_budget
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
-from bot.features.runs.turns.texts import render_turn
+from bot.features.runs.turns.texts import leave_to_operator, render_turn
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
@@ -275,6 +275,8 @@ def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: La
         reviewed = (entry.pulls or (entry.item,)) if entry.rule is NeedKind.REVIEW else ()
         if untried := [pull for pull in reviewed if is_trial_due(pull, state)]:
             text = texts.untried(text=text, name=_name_items(untried, audience, language))
+    if entry.item is None:
+        text = leave_to_operator(text, audience, language)
     return str(texts.with_more(text=text, more=more))
 
 
@@ -287,6 +289,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     repository = state.repositories[entry.item.repo].snapshot.name
     pages = f"{audience.pages}/{repository}"
     number = entry.item.number
+    in_thread = audience.where is not None
     if entry.half_merge:
         text = describe_half_merge(entry.half_merge, audience, language)
     elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
@@ -299,6 +302,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
             unfinished=entry.unfinished_count,
             doubtful=count_doubtful_issues(entry.pulls, audience),
             address=Markdown(entry.page_url),
+            in_thread=in_thread,
         )
     elif entry.rule is NeedKind.REVIEW:
         address = Markdown(entry.page_url or f"{pages}/pull/{number}")
@@ -309,12 +313,9 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     elif entry.rule is NeedKind.REPAIR:
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
         text = texts.repair(item=item, name=name, profile=entry.turns[0].profile)
+        text = leave_to_operator(text, audience, language)
     elif entry.rule is NeedKind.STALLED:
-        first, *others = entry.turns
-        text = texts.stalled(
-            text=render_turn(first, audience, language),
-            others=_name_items([turn.item for turn in others], audience, language),
-        )
+        text = describe_equal_turns(entry.turns, audience, language)
     elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
     elif entry.rule is NeedKind.PROPOSAL and entry.page_url:
@@ -322,10 +323,17 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     elif entry.rule is NeedKind.PROPOSAL:
         comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
         address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
-        text = texts.proposal(item=item, draft=entry.name, address=address)
+        text = texts.proposal(item=item, draft=entry.name, address=address, in_thread=in_thread)
     else:
-        text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)))
+        text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)), in_thread=in_thread)
     return text
+
+
+def describe_equal_turns(turns: Sequence[Turn], audience: Audience, language: Language) -> Markdown:
+    """Render the first of ``turns``, and name the items of the others, which have the same remedy."""
+    first, *others = turns
+    names = _name_items([turn.item for turn in others], audience, language)
+    return TEXTS[language].stalled(text=render_turn(first, audience, language), others=names)
 
 
 def _name_items(items: Sequence[IssueId], audience: Audience, language: Language) -> Markdown:

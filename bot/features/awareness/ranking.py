@@ -46,6 +46,13 @@ _RULES_WITHOUT_ITEM_LIST = {
     AwarenessRuleId.OLD_PIN,
 }
 """The rules whose sentence does not list the items of the evidence."""
+_RULES_WITH_COMMAND = {
+    AwarenessRuleId.QUESTION,
+    AwarenessRuleId.RUNNER,
+    AwarenessRuleId.GIVEN_BACK,
+    AwarenessRuleId.OLD_PIN,
+}
+"""The rules whose remedy in a thread differs from that in a terminal."""
 _NO_PROGRESS_RULES = {
     *_QUESTION_RULES,
     AwarenessRuleId.RUNNER,
@@ -227,6 +234,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
     texts = TEXTS[language or audience.language]
     evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
+    if signal.rule in _RULES_WITH_COMMAND:
+        values["in_thread"] = audience.where is not None
     if signal.rule is AwarenessRuleId.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
@@ -242,7 +251,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         attempts = run.attempts if run else ()
         attempt = next((past for past in attempts if past.ended == signal.since), None)
         values |= {"profile": attempt.profile if attempt else "", "ending": attempt.ending if attempt else ""}
-        fault = attempt.set_up_fault if attempt else None
+        # A command may have paths of the runner's machine.
+        fault = attempt.set_up_fault if attempt and audience.where is None else None
         values["command"] = (fault and audience.words(fault.command)) or ""
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["name"] = str(audience.render_short_name(shown_by))

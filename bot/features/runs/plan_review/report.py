@@ -11,10 +11,9 @@ from bot.record.proof import ReviewFinding
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
 from bot.state.views import get_issue_ref
-from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import IssueId, Language, RepoId
+from bot.vocabulary import IssueId, Language
 
 TEXTS = MessageTemplates(__file__)
 PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
@@ -49,7 +48,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     state = audience.state
     review = PLAN_REVIEWS.of(state).get(plan)
     # The findings may quote any repository that the reviewer got.
-    if review is None or not all(_may_read_code(repo, audience) for repo in review.repos):
+    if review is None or not all(map(audience.may_read_code, review.repos)):
         return None
     stored = audience.words(review.findings) if review.findings else "[]"
     if stored is None:
@@ -64,6 +63,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
         count=len(findings),
         outdated=has_changed,
         left_out=", ".join(left_out),
+        in_thread=audience.where is not None,
     )
     return PlanReviewReport(
         profile=review.profile,
@@ -79,12 +79,6 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
         seconds=review.total.time / 1000,
         dollars=review.total.cost / MICROS_PER_DOLLAR or None,
     )
-
-
-def _may_read_code(repo: RepoId, audience: Audience) -> bool:
-    if audience.where is not None:
-        return may_show_code(audience.state, repo, audience.where.id)
-    return repo in audience.state.repositories and audience.can_name_repo(repo)
 
 
 def _get_status(review: PlanReview) -> PlanReviewStatus:

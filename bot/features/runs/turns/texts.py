@@ -5,7 +5,7 @@ from typing import TypedDict
 
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.job_wait_texts import explain_untaken_job
-from bot.features.runs.turn import Turn, TurnCause
+from bot.features.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.pull_tests import is_run_with_token
@@ -16,13 +16,25 @@ from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
+_CAUSES_FOR_OPERATOR = (
+    TurnCause.STANDS_BACK,
+    TurnCause.NO_RUNNER,
+    TurnCause.DISK,
+    TurnCause.PAUSED,
+    TurnCause.LASTING_FAULT,
+    TurnCause.OLD_RUNNER,
+    TurnCause.PASSED_OVER,
+    TurnCause.HIDDEN_RIGHTS,
+    *DAILY_LIMITS,
+)
+"""The causes that nothing on GitHub can remove."""
 
 
 def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
     work = audience.work
     reasons = work.explain_status(turn.item).reasons
-    return TEXTS[language].turn(
+    text = TEXTS[language].turn(
         cause=turn.cause.value,
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
         name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
@@ -34,7 +46,14 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         is_at_pull=turn.item == turn.pull,
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+        in_thread=audience.where is not None,
     )
+    return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
+
+
+def leave_to_operator(text: Markdown, audience: Audience, language: Language) -> Markdown:
+    """Return ``text``, whose remedy needs a terminal. The readers of a thread are told that this is not their step."""
+    return TEXTS[language].for_operator(text=text) if audience.where else text
 
 
 def _find_item_for_command(turn: Turn, audience: Audience) -> IssueId:
