@@ -2,34 +2,19 @@
 
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
 
 from bot.config.folder import get_notifications_path
+from bot.features.awareness.news.tracker import NewsRecord
 from bot.record.plain import from_plain, to_plain
 from bot.system.files import replace_file
 from bot.system.private_files import write_private_file
-from bot.vocabulary import Duration, Instant, RepoId
 
 
 @dataclass(slots=True)
-class ToldCause:
-    """A cause that needs no further message."""
-
-    repo: RepoId | None
-    memory: Duration
-    """How long the cause must have been gone before it is news again."""
-    gone_since: Instant | None = None
-
-
-@dataclass(slots=True)
-class AddressRecord:
-    since: Instant
-    """When messages to this address were turned on."""
-    told: dict[str, ToldCause] = field(default_factory=dict)
-    known_repos: set[RepoId | None] = field(default_factory=set)
-    """The repositories that were looked at since then. None stands for what concerns no repository."""
+class AddressRecord(NewsRecord):
     failure: str | None = None
     """Why the last message did not go out."""
 

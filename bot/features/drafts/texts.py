@@ -30,6 +30,7 @@ from bot.features.drafts.table import (
     is_section_edited_by_person,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.mention import render_mention
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
@@ -79,6 +80,7 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
             has_boxes=has_checkboxes(body),
             how_it_runs=_describe_run(draft.item, audience),
         )
+        instructions = Markdown(f"{render_mention(draft.item, audience.state)} {instructions}".lstrip())
     if draft.is_master_issue_update:
         instructions = Markdown(f"{texts.why_update()} {instructions}")
     return (

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.cli.notify.outbox import LASTING_AFTER
+from bot.features.awareness.news.tracker import LASTING_AFTER
 from bot.features.claims.tools.arguments import Ask
 from bot.features.merging.arguments import RequestMerge
 from bot.features.runs import arguments as runs
@@ -34,7 +34,8 @@ def test_only_a_question_asked_after_turning_on_gives_a_message():
 
     item = ask_question(harness)
 
-    link = f"https://github.com/{item.replace('#', '/issues/')}"
+    (question,) = harness.list_own_comments(item)
+    link = f"https://github.com/{item.replace('#', '/issues/')}#issuecomment-{question.id}"
     assert phone.read() == [f"ecos: {item}\nAn agent has a question.\n{link}"]
     assert phone.read(after=LASTING_AFTER) == []
 
@@ -57,6 +58,7 @@ def test_fault_gives_a_message_only_once_its_retry_has_failed_too():
 def test_finished_plan_gives_one_message_with_its_review_page():
     harness = JointHarness()
     harness.add(WEB, harness.issue)
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     phone = Phone(harness)
     harness.join(harness.job())
     harness.settle()
@@ -67,6 +69,8 @@ def test_finished_plan_gives_one_message_with_its_review_page():
 
     (message,) = phone.read() + phone.read(after=LASTING_AFTER)
     assert "The plan is ready for your review." in message
+    (roll_up,) = (comment for comment in harness.list_own_comments(harness.plan) if "ecos:links" in comment.body)
+    assert f"#issuecomment-{roll_up.id}\n" in message
     assert message.endswith(f"{DASHBOARD}/review/gerivdb/{harness.plan.replace('#', '/')}")
 
 

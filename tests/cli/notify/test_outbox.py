@@ -1,8 +1,9 @@
 """When a message is due, and when it is sent again."""
 
-from bot.cli.notify.events import Event
-from bot.cli.notify.outbox import FAULT_MEMORY, FIRST_RETRY_DELAY, LASTING_AFTER, Outbox
+from bot.cli.notify.outbox import FIRST_RETRY_DELAY, Outbox
 from bot.cli.notify.record import AddressRecord
+from bot.features.awareness.news.events import Event
+from bot.features.awareness.news.tracker import FAULT_MEMORY, LASTING_AFTER
 from bot.vocabulary import DAY, IssueId
 
 REPO = 7

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.notify.events import PLAN_FINISHED, list_events
+from bot.features.awareness.news.events import PLAN_FINISHED, list_events
 from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob
 from bot.features.runs.merge_test_facts import MergeTestCalled
 from bot.features.runs.pin_facts import PinsCalled

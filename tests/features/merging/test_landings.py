@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.cli.notify.events import list_events
 from bot.features.awareness.needs import NeedKind, describe_entry
+from bot.features.awareness.news.events import list_events
 from bot.features.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule

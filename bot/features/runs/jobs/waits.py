@@ -12,6 +12,7 @@ from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.mention import render_mention
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
@@ -56,6 +57,8 @@ class JobWaitAnnounced(Message):
     wait: JobWait
     is_where_asked: bool = False
     """Whether it is written in the thread of the request, and not on ``pull``."""
+    has_mention: bool = False
+    """Whether it mentions who gave the work to agents. Of the comments on one wait, only the first does."""
 
 
 def settle_wait(stored: JobWait | None, seen: Sequence[JobWait]) -> JobWait | None:
@@ -82,8 +85,8 @@ def decide_job_wait(inbound: Inbound, situation: Situation) -> Decision:
     if wait is None or (stored and stored.is_for_same_job(wait)) or situation.now - wait.since > MAX_AGE_FOR_COMMENT:
         return changed
     if asked := _find_untold_request(pull, wait, situation.known):
-        changed += decide_reply(asked, JobWaitAnnounced(pull, wait, is_where_asked=True), situation)
-    return changed + decide_reply(pull, JobWaitAnnounced(pull, wait), situation)
+        changed += decide_reply(asked, JobWaitAnnounced(pull, wait, is_where_asked=True, has_mention=True), situation)
+    return changed + decide_reply(pull, JobWaitAnnounced(pull, wait, has_mention=not asked), situation)
 
 
 def _find_untold_request(pull: IssueId, wait: JobWait, state: State) -> IssueId | None:
@@ -117,7 +120,9 @@ def _store_wait(branch: State, fact: JobWaitChanged, index: Index, now: Instant)
 
 
 def _render_announcement(message: JobWaitAnnounced, audience: Audience) -> str:
-    return announce_job_wait(message.pull, message.wait, audience, is_where_asked=message.is_where_asked)
+    text = announce_job_wait(message.pull, message.wait, audience, is_where_asked=message.is_where_asked)
+    mention = render_mention(message.pull, audience.state) if message.has_mention else ""
+    return f"{mention} {text}".lstrip()
 
 
 def _describe_change(fact: JobWaitChanged, log: LogFormatter) -> str:

@@ -1,7 +1,7 @@
 """Selects what is worth a message: among the things that need the user, and the merges that have ended."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.features.awareness.needs import Entry, NeedKind
 from bot.features.awareness.open_work import OpenWork
@@ -43,8 +43,8 @@ class Event:
     """Whether the event may end by itself, and so counts only if it lasts."""
     is_being_retried: bool = False
     """Whether an attempt is running that may show that the fault is over."""
-    review_url: str = ""
-    """The address of a plan's review page, which has no key."""
+    entry: Entry | None = None
+    """The need that the event comes from. The end of a merge has none."""
 
     @property
     def repo(self) -> RepoId | None:
@@ -54,8 +54,10 @@ class Event:
 def list_events(needs: Iterable[Entry], audience: Audience) -> list[Event]:
     """List the current events, whether or not the user has been told of them."""
     work = OpenWork(audience)
-    events = (_convert_need(entry, work) for entry in _split_half_merges(needs))
-    return [*filter(None, events), *_find_ended_merges(audience)]
+    events = (
+        replace(event, entry=entry) for entry in _split_half_merges(needs) if (event := _convert_need(entry, work))
+    )
+    return [*events, *_find_ended_merges(audience)]
 
 
 def _split_half_merges(needs: Iterable[Entry]) -> Iterator[Entry]:
@@ -109,14 +111,14 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
     assert entry.item is not None
     if entry.unfinished_count:
         keys = frozenset({f"{entry.key}:unfinished"})
-        return Event(PLAN_UNFINISHED, keys, entry.item, entry.since, is_fault=True, review_url=entry.page_url)
+        return Event(PLAN_UNFINISHED, keys, entry.item, entry.since, is_fault=True)
     keys = frozenset(
         f"review:{pull.repo}#{pull.number}:{_find_delivered_commit(pull, state)}"
         for pull in entry.pulls or (entry.item,)
         if is_agent_pull(pull, state) and not _was_reviewed(pull, state)
     )
     if entry.pulls:
-        return Event(PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since, review_url=entry.page_url)
+        return Event(PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since)
     return Event(entry.rule.value, keys, entry.item, entry.since) if keys else None
 
 
@@ -136,8 +138,9 @@ def _find_delivered_commit(pull: IssueId, state: State) -> str:
 
 
 def _was_ordered_by_person(entry: Entry, state: State) -> bool:
-    if entry.rule is NeedKind.PAUSED:
-        pause = get_profile_account(entry.name, state).pause
+    turn = entry.turns[0] if entry.turns else None
+    if entry.rule is NeedKind.PAUSED or (turn and turn.cause is TurnCause.PAUSED):
+        pause = get_profile_account(turn.profile if turn else entry.name, state).pause
         return pause is not None and pause.cause is None
     return entry.rule is NeedKind.STOPPED
 
