@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
 from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.record.proof import SuiteCounts
@@ -272,3 +273,20 @@ async def test_repair_is_not_checked_if_the_tests_of_the_base_give_no_result(mac
     check = await repair(machine, write_code(price=1, tax=2, fee=3, tip=4))
 
     assert check.outcome == "could-not-run"
+
+
+@long
+async def test_check_on_github_annotates_the_line_of_the_changed_assertion(machine):
+    files = write_project(price=1, tax=3)
+
+    await publish(machine, files)
+    await machine.lab.until(lambda: list_verdict_checks(machine.lab))
+
+    (check,) = list_verdict_checks(machine.lab)
+    (annotation,) = check.output.annotations
+    assert (check.conclusion, check.output.title) == ("neutral", "Worth a look: api#1")
+    assert "3" in files[annotation.path].splitlines()[annotation.start_line - 1]
+
+
+def list_verdict_checks(lab):
+    return [check for check in lab.stage.world.store.checks.values() if check.name == VERDICT_CHECK_NAME]
