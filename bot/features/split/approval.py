@@ -190,10 +190,9 @@ def list_issue_mistakes(draft: Draft, state: State, get_text: TextLookup) -> tup
 
 def _list_texts_to_verify(draft: Draft, state: State) -> tuple[TextId, ...]:
     """List the stored texts of a proposal and of its plan."""
-    title = state.items[draft.item].title
     entries = PLAN_ENTRIES.of(state).get(draft.item)
     plan_texts = get_plan_version(draft.item, state).texts
-    return tuple(filter(None, (draft.body, title, *plan_texts, entries and entries.text)))
+    return tuple(filter(None, (draft.body, *plan_texts, entries and entries.text)))
 
 
 def _parse_and_verify_parts(

@@ -37,7 +37,7 @@ from bot.features.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, Pla
 from bot.features.split.earlier_work.reading import MAX_NAMED_CHARS, NamedItemReader
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
-from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
 from bot.features.split.verified import VerifiedProposal
@@ -261,31 +261,29 @@ class SplitLookups(TextTrustChecker):
             self._roles[user, repo] = reader.read_permission(await self._context.send(call), user.id)
         return self._roles[user, repo]
 
-    async def build_brief(self, purpose: DraftPurpose, *, needs_text: bool = True) -> Brief | None:
+    async def build_brief(self, purpose: DraftPurpose) -> Brief | None:
         """Build the crew's brief from the plan's text, its lines without work, and its linked work.
 
-        Return None if the plan lacks a needed text. The brief's ``text`` is empty if an agent may not read it.
+        Return None if the plan is gone. The brief's ``text`` is empty if an agent may not read it.
         """
         audience = self._build_audience()
         app = self._around.app or self.state.app
         snapshot = audience.state.items.get(self._plan)
         linked_work = list_linked_work(self._plan, audience.state)
         base_brief = briefing.build_brief(self._plan, purpose, audience, app, linked_work) if app else None
-        if base_brief is None or snapshot is None or (needs_text and snapshot.body is None):
+        if base_brief is None or snapshot is None:
             return None
         lines = list_lines_without_work(self._plan, audience)
         theory = tuple(
             TheoryFact(FactId(f"T{number}"), PlanLineKind.TASK, line.words, ticked=False)
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
-        title, body = await self.attribute_title_and_body(self._plan)
+        _, body = await self.attribute_title_and_body(self._plan)
         # The text must be the version whose author was checked.
-        is_unchanged = self.state.items.get(self._plan, snapshot).body == snapshot.body
+        is_unchanged = get_plan_version(self._plan, self.state) == get_plan_version(self._plan, audience.state)
         if not is_unchanged:
-            return await self.build_brief(purpose, needs_text=needs_text)
+            return await self.build_brief(purpose)
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
-        if snapshot.body is None:  # The sentence in its title is the whole plan.
-            text = title.get_readable_text() or ""
         work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)
         chosen = list_given_repositories(self._plan, audience)

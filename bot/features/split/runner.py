@@ -19,7 +19,7 @@ from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
-from bot.features.split.planner_choice import choose_planning_profile, has_planner
+from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
 from bot.features.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
@@ -180,8 +180,7 @@ class SplitRunner(DraftRunner):
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
         plan_stamp = stamp_items((item,), item, context.state)
         wish = find_wish_of_draft(item, draft_id, context.state)
-        needs_text = not (wish or has_planner(context, draft.agent))
-        if (brief := await lookups.build_brief(DraftPurpose.SPLIT, needs_text=needs_text)) is None:
+        if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
             raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
         if wish:

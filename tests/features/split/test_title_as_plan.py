@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
+from bot.crews.proposal import Passage, Proposal
 from bot.record.draft import DraftAuthorKind
 from tests.features.split.split_harness import FIRST, SplitHarness
 from tests.replica.virtual import SimulationSettings
@@ -15,26 +15,32 @@ pytestmark = pytest.mark.slow
 SENTENCE = "Find out how fast agents are"
 
 
-def split_sentence_of(author: str) -> tuple[SplitHarness, str, list[str]]:
+def split_sentence_of(author: str, body: str = "") -> tuple[SplitHarness, str, list[str]]:
     """Return the harness, the plan, and the texts that the planner got."""
     texts = []
 
     def crew(job):
         texts.append(job.brief.text)
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, lines=()),), ()))
+        return (), Finished(
+            (), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, lines=(), passages=(Passage(1, 1),)),), ())
+        )
 
-    world = SplitHarness(SimulationSettings(crew=crew, may_have_model=True))
-    plan = world.create_issue(author, "WAZAA", SENTENCE, "")
-    world.tell("/ecos split", where=plan)
+    world = SplitHarness(SimulationSettings(crew=crew))
+    plan = world.create_issue(author, "WAZAA", SENTENCE, body)
+    if not body:
+        world.comment("anna", plan, "/ecos split")
+    world.run_until_idle()
     return world, plan, texts
 
 
-def test_title_of_an_issue_without_description_is_planned_and_filed():
-    world, plan, texts = split_sentence_of("anna")
+@pytest.mark.parametrize("body", ["", "/ecos split"])
+def test_title_of_an_issue_without_description_is_planned_and_filed(body):
+    world, plan, texts = split_sentence_of("anna", body)
     world.tell("/ecos approve", where=plan)
 
     assert texts == [SENTENCE]
     assert [issue.title for issue in world.filed()] == [FIRST.title]
+    assert SENTENCE in world.filed()[0].body
 
 
 @pytest.mark.guard

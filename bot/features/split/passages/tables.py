@@ -21,10 +21,12 @@ class PlanVersion:
 
     description: TextId | None
     file: StoredFile | None = None
+    title: TextId | None = None
+    """It stands in for a description that says nothing."""
 
     @property
     def texts(self) -> tuple[TextId, ...]:
-        return tuple(filter(None, (self.description, self.file.text if self.file else None)))
+        return tuple(filter(None, (self.title, self.description, self.file.text if self.file else None)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,8 @@
 """Builds the whole text of a plan, in which passages are counted. Pure.
 
 It is the description of the master issue, line for line. If that was made from a file, the lines that were left
-out or escaped are put back as the file has them. What people changed in the issue counts.
+out or escaped are put back as the file has them. What people changed in the issue counts. If the description
+is empty or has only commands, the title is the plan.
 """
 
 from collections.abc import Mapping, Sequence
@@ -15,6 +16,7 @@ from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.record.text import TextLookup
 from bot.state.model import State
+from bot.text.bot_address import is_addressed_to_bot
 from bot.text.hidden_text import blank_hidden_text, mark_block_quotes_in_place
 from bot.text.markdown.blocks import find_line_number, normalize_newlines
 from bot.text.plan.source_mark import parse_source_file_mark
@@ -58,7 +60,8 @@ def read_whole_plan(plan: IssueId, audience: Audience) -> WholePlan:
 
 def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
     snapshot = state.items.get(plan)
-    return PlanVersion(snapshot.body if snapshot else None, STORED_FILES.of(state).get(plan))
+    file = STORED_FILES.of(state).get(plan)
+    return PlanVersion(snapshot.body, file, snapshot.title) if snapshot else PlanVersion(None, file)
 
 
 def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
@@ -67,6 +70,10 @@ def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
     seal = find_seal(description)
     unsealed = seal.before[: seal.note_span.start] + seal.after if seal else description
     lines = blank_hidden_text(normalize_newlines(unsealed)).split("\n")
+    is_erased = version.description is not None and get_text(version.description) is None
+    if version.title and not is_erased and all(not line.strip() or is_addressed_to_bot(line, "ecos") for line in lines):
+        title = blank_hidden_text(get_text(version.title) or "")
+        lines = [title, *("" for _ in lines[1:])]
     numbered: Sequence[tuple[int | None, str]] = [*enumerate(lines, start=1)]
     is_outline = False
     stored_text = None
