@@ -181,7 +181,7 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
     """Handle `/ecos approve`: approve the draft that is meant, or say why it cannot be approved."""
     draft_id = _resolve_target_draft(command.draft, speaker, situation.known)
     if isinstance(draft_id, MistakeNoted):
-        return CommandAnswer(draft_id)
+        return CommandAnswer(None if speaker.has_run else draft_id)
     if speaker.was_answered:
         return _end_superseded_drafts([draft_id], speaker, situation)
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
@@ -320,7 +320,10 @@ def _describe_approval_subject(command: Approve) -> CommandSubject:
         return command.draft is None or later.draft in (None, command.draft)
 
     return CommandSubject(
-        (None,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED), revoked_by=is_rejection
+        (None,),
+        (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED),
+        revoked_by=is_rejection,
+        report_phrase="`/ecos undo split`",
     )
 
 

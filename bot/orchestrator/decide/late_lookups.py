@@ -97,7 +97,7 @@ async def _look_up_text(
     earlier = await thread.read_earlier_answer(reactions)
     lacks_reaction = False
     if earlier is EarlierCommandOutcome.NONE:
-        earlier = await thread.read_earlier_reply()
+        earlier = await thread.read_earlier_reply(_list_subjects(read_text))
         lacks_reaction = earlier is not EarlierCommandOutcome.NONE
     if age < LATE_COMMAND_AGE and earlier is EarlierCommandOutcome.NONE:
         return None
@@ -142,15 +142,18 @@ async def look_up_earlier_answer(
     return CommandsReadLate(origin, Duration(0), EarlierCommandOutcome.RAN, lacks_reaction=True)
 
 
+def _list_subjects(read_text: TextUpdate) -> list[CommandSubject]:
+    commands = (placed.command for placed in read_text.reading.placed)
+    return [get_command_subject(command) for command in commands if isinstance(command, Command)]
+
+
 async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> tuple[Change, ...]:
     """Return the changes, since the text was written, to the items that its commands depend on."""
     state = thread.asked.state
     thread_repository = thread.home
-    commands = (placed.command for placed in read_text.reading.placed)
-    subjects = [get_command_subject(command) for command in commands if isinstance(command, Command)]
     watched: dict[IssueId, set[LateCommandSkipReason]] = {}
     found_changes: list[Change] = []
-    for subject in subjects:
+    for subject in _list_subjects(read_text):
         named_items = (predict_command_item(mention, thread.id, thread_repository, state) for mention in subject.items)
         relevant = {*subject.hindered_by, *subject.inspects}
         if relevant:
@@ -217,8 +220,8 @@ class _ItemHistoryReader:
                 return EarlierCommandOutcome.FAILED if has_failed else EarlierCommandOutcome.RAN
         return EarlierCommandOutcome.NONE
 
-    async def read_earlier_reply(self) -> EarlierCommandOutcome:
-        """Return how a command was answered before, judging by the reply that ecos itself has posted for this cause."""
+    async def read_earlier_reply(self, subjects: Sequence[CommandSubject]) -> EarlierCommandOutcome:
+        """Return how a command was answered before, judging by ecos's own reply to this cause, or by its report."""
         action_id = action.make_action_id(self.asked.cause, _REPLY_ORDINAL)
         for comment in await self._list_later_comments():
             body = comment.body or ""
@@ -228,7 +231,10 @@ class _ItemHistoryReader:
                     if build_reply_marker(action_id) + FAILURE_MARK in body
                     else EarlierCommandOutcome.RAN
                 )
-        return EarlierCommandOutcome.NONE
+        phrases = [subject.report_phrase for subject in subjects if subject.report_phrase]
+        replies = await self.list_replies() if phrases else []
+        is_reported = any(phrase in reply for phrase in phrases for reply in replies)
+        return EarlierCommandOutcome.RAN if is_reported else EarlierCommandOutcome.NONE
 
     async def list_replies(self) -> list[str]:
         """Return the bodies of the later comments that this or any other installation of ecos wrote."""

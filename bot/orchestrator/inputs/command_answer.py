@@ -106,6 +106,8 @@ class CommandSubject:
 
     It is meant for a command that no other command can undo.
     """
+    report_phrase: str = ""
+    """For a command without a reply: words by which a later comment of ecos shows that it ran."""
 
 
 AnyCommand = TypeVar("AnyCommand", bound=Command)
