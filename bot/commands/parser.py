@@ -52,7 +52,7 @@ _IMPERATIVE_RELATION_WORDS = {
     *("integrate", "resolve", "resolved", "unblock", "use", "clot", "cloture", "coordonne"),
     *("corrige", "debloque", "duplique", "ferme", "implemente", "integre"),
 }
-"""Relation words that do not begin a command: ``/ecos close #3`` does not ask for a link."""
+"""Relation words that do not begin a command: ``/ecos fix #3`` does not ask for a link."""
 
 
 @dataclass(frozen=True, slots=True)

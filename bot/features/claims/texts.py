@@ -55,7 +55,12 @@ def render_rank_reasons(ranked: RankedItem, name: ItemNamer, language: Language 
 
 
 def render_work_refusal(
-    message: WorkRefused, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
+    message: WorkRefused,
+    work: WorkModel,
+    name: ItemNamer,
+    language: Language = Language.ENGLISH,
+    *,
+    is_comment: bool = False,
 ) -> Markdown:
     shows_reasons = message.reason in (
         WorkRefusalReason.BLOCKED,
@@ -76,7 +81,9 @@ def render_work_refusal(
         most=MAX_FILED_ISSUES_PER_DAY if message.reason is WorkRefusalReason.BUDGET else MAX_NOTES_PER_ISSUE,
     )
     if message.reason is WorkRefusalReason.NOT_HOLDER and find_stopped_plan(message.item, work):
-        return Markdown(" ").join((refusal, render_plan_stop(message.item, work, name, language)))
+        return Markdown(" ").join(
+            (refusal, render_plan_stop(message.item, work, name, language, is_comment=is_comment))
+        )
     return refusal
 
 
@@ -107,12 +114,13 @@ def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
 
 
 def render_plan_stop(
-    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
+    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH, *, is_comment: bool = False
 ) -> Markdown:
     """Render the sentences that point from ``item`` to its stopped plan. The plan may have been released since."""
     plan = find_stopped_plan(item, work)
     ref = str(get_issue_ref(work.state, plan)) if plan else ""
-    return TEXTS[language].plan_stopped(plan=name(plan) if plan else "", ref=ref)
+    command = f"/ecos release {ref}" if is_comment else f"ecos release '{ref}'"
+    return TEXTS[language].plan_stopped(plan=name(plan) if plan else "", command=command)
 
 
 def render_early_claim_warning(
@@ -163,7 +171,16 @@ def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
     best = _rank_selected_issues(ReadyShown(), audience).ready[:1] if message.reason is WorkRefusalReason.TAKEN else ()
     suggestions = (say.next_best(row=_render_ready_row(ranked, audience)) for ranked in best)
     return " ".join(
-        (render_work_refusal(message, audience.work, audience.render_item_link, audience.language), *suggestions)
+        (
+            render_work_refusal(
+                message,
+                audience.work,
+                audience.render_item_link,
+                audience.language,
+                is_comment=audience.where is not None,
+            ),
+            *suggestions,
+        )
     )
 
 
@@ -186,7 +203,11 @@ MESSAGE_RENDERERS = (
     MessageRenderer(
         PlanStillStopped,
         lambda message, audience: render_plan_stop(
-            message.item, audience.work, audience.render_item_link, audience.language
+            message.item,
+            audience.work,
+            audience.render_item_link,
+            audience.language,
+            is_comment=audience.where is not None,
         ),
     ),
     MessageRenderer(

@@ -78,6 +78,15 @@ def test_plan_with_an_unchanged_issue_is_ready_for_review_until_a_person_disagre
     assert not any(entry.pulls for entry in read_needs(harness))
 
 
+def test_close_command_with_words_beside_it_confirms_an_unchanged_issue():
+    harness, _ = run_past_unchanged_issue()
+
+    harness.comment("anna", harness.issue, "Agreed.\n/ecos close")
+    harness.settle()
+
+    assert harness.standing(harness.issue) == "done"
+
+
 def test_answer_gives_an_unchanged_issue_back_to_an_agent():
     harness, _ = run_past_unchanged_issue()
     harness.add(APP, harness.issue)

@@ -51,7 +51,8 @@ def describe_waits(
 
 
 def _format_wish_command(plan: IssueId, audience: Audience) -> str:
-    return f'ecos repair "{audience.render_short_name(plan)}" WORDS'
+    name = audience.render_short_name(plan)
+    return f"/ecos repair {name} WORDS" if audience.where else f'ecos repair "{name}" WORDS'
 
 
 def _find_named_plans(plan: IssueId, audience: Audience) -> set[IssueId]:

@@ -86,7 +86,9 @@ def _render_report(report: WishReported, audience: Audience) -> str:
 
 
 def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
-    return TEXTS[audience.language].accepted(name=str(audience.render_short_name(accepted.item)))
+    name = audience.render_short_name(accepted.item)
+    command = f"/ecos plan {name}" if audience.where else f'ecos plan "{name}"'
+    return TEXTS[audience.language].accepted(command=command)
 
 
 def _render_refusal(refusal: WishRefused, audience: Audience) -> str:
