@@ -7,6 +7,8 @@ from bot.features.approvals.feature import APPROVING
 from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
+from bot.features.checks.plan_comment.feature import PLAN_COMMENT
+from bot.features.checks.verdict_check import VERDICT_CHECKS
 from bot.features.ci.feature import CI
 from bot.features.claims.comment_receipts import RECEIPTS
 from bot.features.claims.feature import CLAIMING
@@ -31,6 +33,7 @@ from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
 from bot.features.runs.drops.feature import DROPPING
 from bot.features.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.runs.removals.feature import REMOVALS
+from bot.features.runs.steering.feature import STEERING
 from bot.features.sessions.feature import SHARING
 from bot.features.split.feature import SPLITTING
 from bot.features.standing_back.feature import STANDING_BACK
@@ -45,6 +48,7 @@ FEATURES: tuple[Feature, ...] = (
     ROLLUP,
     LABELS,
     CHECKS,
+    VERDICT_CHECKS,
     DRAFTS,
     SPLITTING,
     PLAN_LINES,
@@ -73,6 +77,8 @@ FEATURES: tuple[Feature, ...] = (
     STANDING_BACK,
     MERGING,
     DROPPING,
+    STEERING,
+    PLAN_COMMENT,
 )
 
 

@@ -12,9 +12,9 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
-from bot.features.merging.caveats import CaveatKind, MergeCaveat, list_stored_caveats
-from bot.features.merging.listing import MergeListing, judge_completion
-from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.caveats import CaveatKind, MergeCaveat
+from bot.features.merging.listing import MergeListing
+from bot.features.merging.prediction import list_caveats_from_state, predict_from_state
 from bot.features.merging.prediction_data import LeftOut, MergePrediction
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import explain_caveat, explain_omission
@@ -116,8 +116,7 @@ def describe_outlook(
         is_merged = listing.is_merged
     else:
         prediction = predict_from_state(item, audience)
-        missing, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
-        caveats = (*list_stored_caveats(prediction.listed, audience.state), *missing)
+        caveats, is_merged = list_caveats_from_state(item, prediction, audience)
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     caveats = tuple(caveat for caveat in caveats if audience.can_see_item(caveat.item))
     stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]

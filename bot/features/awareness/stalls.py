@@ -30,7 +30,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
     }
 )
 """The causes that the brief reports at any item, whether or not agents were asked to work on it."""
-_CAUSES_OF_RUNNERS = frozenset(
+CAUSES_OF_RUNNERS = frozenset(
     {
         TurnCause.NO_RUNNER,
         TurnCause.DISK,
@@ -88,7 +88,7 @@ def _find_common_subject(turn: Turn, work: OpenWork) -> Hashable:
     """Return what the turns with this cause must share to have one entry: a pull request, profile, plan or item."""
     if turn.cause is TurnCause.NO_RUNNER:
         return turn.pull or ""
-    if turn.cause in _CAUSES_OF_RUNNERS:
+    if turn.cause in CAUSES_OF_RUNNERS:
         return turn.profile
     if turn.cause is TurnCause.HELD:
         return turn.item

@@ -4,10 +4,8 @@ from collections.abc import Sequence
 
 from bot.features.checks.rendering import find_head_commit
 from bot.features.checks.review_data import PinProgress
-from bot.features.merging.dependencies import map_dependents
-from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.prediction import pin_stored_pull
+from bot.features.merging.prediction import pin_stored_pulls
 from bot.features.merging.trial_texts import PinReader, list_pin_findings
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
@@ -24,7 +22,7 @@ def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -
     stage = find_pin_stage(pull, head, audience.state)
     if stage is None:
         return None
-    pinned = _foresee_pins(pull, listed if pull in listed else [pull], audience)
+    pinned = foresee_pins(pull, listed if pull in listed else [pull], audience)
     if words := describe_pin_stage(pull, head, audience, reader.language):
         sentences = f"{audience.render_short_name(pull)} {words}"
     else:
@@ -38,11 +36,9 @@ def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -
     )
 
 
-def _foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> PinnedPull:
+def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> PinnedPull:
     """Return ``pull`` with its newest trial, and with the choice of its waiting request, or else of a bare one."""
-    dependents = map_dependents(listed, audience)
-    planned = plan_pins((pin_stored_pull(other, audience, dependents[other]) for other in listed), audience.state)
-    pinned = planned[listed.index(pull)]
+    pinned = pin_stored_pulls(listed, audience)[listed.index(pull)]
     if merge := find_merge_request(pull, audience.state):
         _, requested = merge
         if requested.stage is MergeStage.WAITING:

@@ -8,6 +8,9 @@ from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.errors import Outage
+from bot.features.checks.pin_review import foresee_pins
+from bot.features.checks.plan_comment.evidence import PlanEvidence
+from bot.features.checks.plan_comment.opening import join_blocks, render_stage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
 from bot.features.merging.check_waivers import find_requested_item
 from bot.features.merging.commands import make_read_round, make_thread_audience
@@ -15,8 +18,10 @@ from bot.features.merging.listing import fetch_merge_listing, may_merge
 from bot.features.merging.prediction import fetch_prediction, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
+from bot.features.merging.replies import render_pins
 from bot.features.merging.testers import preview_merge_test
 from bot.features.merging.texts import describe_stage
+from bot.features.merging.trial_texts import list_pin_repos
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
@@ -117,6 +122,15 @@ PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
 PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
 
 
+def _render_plan(message: PlanShown, audience: Audience) -> str:
+    """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
+    if audience.where is None or message.item not in audience.state.items:
+        return _render_merge_order(message, audience)
+    evidence = PlanEvidence(message.item, audience)
+    sections = evidence.render_sections() if evidence.has_runner_work else ()
+    return join_blocks((render_stage(message.item, audience), *sections, _render_merge_order(message, audience)))
+
+
 def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     prediction = message.prediction or predict_from_state(message.item, audience)
@@ -144,12 +158,20 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         _announce_tests(order.free, audience) if audience.state.policy.merge else "",
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
+        "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(_render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",
         _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
     )
     return "\n\n".join(str(part) for part in parts if part)
+
+
+def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:
+    visible = [*filter(audience.can_see_item, listed)]
+    with_pins = (pull for pull in visible if list_pin_repos(pull, audience.state))
+    pins = {pull: render_pins(foresee_pins(pull, visible, audience), audience) for pull in with_pins}
+    return [f"* {audience.render_item_link(pull)} · {words}" for pull, words in pins.items() if words]
 
 
 def _list_requested_pulls(steps: Sequence[MergeStep], audience: Audience) -> list[PinnedPull]:
@@ -224,4 +246,4 @@ def _render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
     )
 
 
-PLAN_MESSAGE_RENDERER = MessageRenderer(PlanShown, _render_merge_order)
+PLAN_MESSAGE_RENDERER = MessageRenderer(PlanShown, _render_plan)

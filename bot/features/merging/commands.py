@@ -17,9 +17,17 @@ from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
+from bot.features.merging.replies import (
+    MergeAccepted,
+    MergeCancelled,
+    MergeRefusalReason,
+    MergeRefused,
+    MergeUnconfirmed,
+    foresee_holds,
+)
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.selection import find_open_pulls
-from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefusalReason, MergeRefused
+from bot.features.merging.shown_warnings import fetch_shown_warnings, list_warning_keys
 from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass, replace
 from bot.github.objects import to_instant
@@ -97,6 +105,8 @@ class MergeListed(FeatureDetail):
     caveats: tuple[MergeCaveat, ...] = ()
     is_merged: bool = False
     held: tuple[HeldPull, ...] = ()
+    has_unseen_warning: bool = False
+    """Whether the thread lacked one of the list's warnings before the comment."""
 
 
 @kind("merge-cancellable")
@@ -228,14 +238,19 @@ async def _fetch_listing_for_comment(
     named = (name_lookup.look_up_mention(mention, audience.where, state) for mention in command.despite_checks_of)
     waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
     prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
+    pulls = listing.pin_pulls(state, wait_for_pins=command.wait_for_pins)
+    shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
+    caveats = (caveat for caveat in listing.caveats if audience.can_see_item(caveat.item))
+    warnings = list_warning_keys(shown, caveats, state)
     listed = MergeListed(
-        pulls=listing.pin_pulls(state, wait_for_pins=command.wait_for_pins),
+        pulls=pulls,
         left_out=listing.left_out,
         unproven=unproven,
         may_write=may_write,
         caveats=_store_cited_words(listing, item, asked, texts),
         is_merged=listing.is_merged,
         held=prediction.held,
+        has_unseen_warning=bool(warnings and warnings - await fetch_shown_warnings(written, state, send)),
     )
     return (listed,)
 
@@ -326,7 +341,7 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
 def _accept_request(
     command: Merge, item: IssueId, listed: MergeListed, speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
-    """Record the request for the ``listed`` pull requests, unless ``--despite-checks-of`` names something else."""
+    """Record the request for the ``listed`` pull requests, unless an option is wrong or a warning is new."""
     waived = []
     for mention in command.despite_checks_of:
         pull = resolve_command_item(mention, ArgumentSlot.TARGET, command, speaker, situation)
@@ -339,15 +354,13 @@ def _accept_request(
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
     shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
-    stops = {held.pull: held for held in listed.held if held.stage is not MergeStage.WAITING}
-    shown = tuple(
-        replace(pinned, stage=stop.stage, note=stop.note) if (stop := stops.get(pinned.pull)) else pinned
-        for pinned in shown
-    )
+    shown = foresee_holds(shown, listed.held)
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     earlier = MERGE_REQUESTS.of(situation.known).get(item)
     # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.
     if not all(pinned.has_stopped for pinned in shown) or (earlier and earlier.waiting_pulls):
+        if listed.has_unseen_warning:
+            return CommandAnswer(MergeUnconfirmed(shown, listed.left_out, listed.caveats, command != Merge()))
         return CommandAnswer(accepted, (MergeRequested(item, request),))
     # Nothing can merge, so the reply is also the final report.
     endings = (MergeEnded(item, pinned.pull, pinned.stage, pinned.note) for pinned in shown)

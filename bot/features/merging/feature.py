@@ -3,7 +3,8 @@
 from bot.features.merging import commands, landing_facts, plan_closing, rules, write
 from bot.features.merging.facts import FOLDS
 from bot.features.merging.landing_worker import LandingWatcher
-from bot.features.merging.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
+from bot.features.merging.replies import MESSAGE_RENDERERS
+from bot.features.merging.texts import LOG_DESCRIPTIONS
 from bot.features.merging.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.landings import LANDINGS

@@ -5,17 +5,19 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.merging.candidate import WAIT, MergeCandidate
+from bot.features.merging.caveats import MergeCaveat, list_stored_caveats
 from bot.features.merging.check_waivers import Waivers, waive_checks
 from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.judge import judge_merge
-from bot.features.merging.listing import MergeListing
+from bot.features.merging.listing import MergeListing, judge_completion
 from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
 from bot.features.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.merging.stored_facts import collect_pull_facts, collect_stored_facts
+from bot.features.merging.testers import mark_late_tests, preview_merge_test
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
@@ -45,6 +47,14 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, None)
     return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
+
+
+def list_caveats_from_state(
+    item: IssueId, prediction: MergePrediction, audience: Audience
+) -> tuple[tuple[MergeCaveat, ...], bool]:
+    """Return the warnings that need no call to GitHub, and whether all work is merged already."""
+    missing, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
+    return (*list_stored_caveats(prediction.listed, audience.state), *missing), is_merged
 
 
 async def fetch_prediction(
@@ -139,6 +149,19 @@ def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[Is
     may_update = is_open_same_repo_pull(pull, audience.state)
     pins = list_unmoved_pins(pull, head, audience.state)
     return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
+
+
+def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
+    """Return ``listed`` with the tests and pins that a bare request would announce, from what ecos has read."""
+    state = audience.state
+    dependents = map_dependents(listed, audience)
+    stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
+    # Only GitHub knows whether a branch must be up to date.
+    pulls = tuple(
+        replace(pinned, may_update=False, test_plan=preview_merge_test(pinned.pull, pinned.head, state))
+        for pinned in stored
+    )
+    return plan_pins(mark_late_tests(pulls, state), state)
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

@@ -15,7 +15,7 @@ from bot.features.merging.facts import (
     MergeWaitNoted,
     find_pinned_pull,
 )
-from bot.features.merging.texts import MergeFinished
+from bot.features.merging.replies import MergeFinished
 from bot.features.merging.write import MergePull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds

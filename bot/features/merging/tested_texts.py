@@ -45,7 +45,7 @@ def describe_gap(gap: MergeTestGap, audience: Audience, language: Language) -> M
 
 def describe_failures(failures: NamedFailures | None, audience: Audience, language: Language) -> Markdown:
     """Return the sentence that names what newly fails, unless the names are erased or not for ``audience``."""
-    if failures is None or not all(map(audience.can_name_repo, failures.sources)):
+    if failures is None or not all(map(audience.may_read_code, failures.sources)):
         return Markdown("")
     names = [Markdown(quote_as_code(name, _MAX_NAME_CHARS)) for name in map(audience.words, failures.names) if name]
     if not names:

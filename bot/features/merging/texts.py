@@ -1,8 +1,6 @@
-"""The replies about merging, and the descriptions of its log entries for `ecos why`."""
+"""Words the stages, holds and warnings of a merge for every view, and its log entries for `ecos why`."""
 
-from collections.abc import Callable, Iterable, Sequence
-from enum import StrEnum
-from typing import ClassVar
+from collections.abc import Callable, Iterable
 
 from bot.features.merging import facts
 from bot.features.merging.caveats import CaveatKind, MergeCaveat
@@ -10,30 +8,19 @@ from bot.features.merging.check_waivers import find_requested_item, format_waive
 from bot.features.merging.comments.sending import format_sending_command
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.job_wait_texts import explain_untaken_job
-from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.merging.pin_texts import describe_pin_stage
 from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.prediction_data import HeldPull, LeftOut, OmissionReason
 from bot.features.merging.selection import list_pulls_in_cycle
 from bot.features.merging.tested_texts import (
-    announce_test,
-    announce_update,
     describe_failures,
     describe_gap,
     explain_merged_gap,
 )
-from bot.features.merging.trial_texts import (
-    PinReader,
-    describe_old_pins,
-    list_pin_findings,
-    name_unshown_findings,
-)
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.merge_ordering import compute_merge_order
-from bot.orchestrator.say.wording import truncate_list
-from bot.record.kind import kind
-from bot.record.message import Message
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
@@ -48,13 +35,11 @@ from bot.state.feature_tables.merges import (
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
-from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
 
 TEXTS = MessageTemplates(__file__)
 MAX_SENDING_COMMANDS = 3
-MAX_QUOTED_CHARS = 300
 PLAN_COMMAND = "/ecos plan"
 _STOPS_FOR_OTHERS = (
     MergeCause.DEPENDENCY_STOPPED,
@@ -62,63 +47,6 @@ _STOPS_FOR_OTHERS = (
     MergeCause.DEPENDENT_DROPPED,
     MergeCause.DEPENDENT_BROKEN,
 )
-
-
-class MergeRefusalReason(StrEnum):
-    """The reason why ``/ecos merge`` was refused."""
-
-    OFF = "off"
-    NO_NEW_COMMENT = "no-new-comment"
-    NO_RIGHT = "no-right"
-    NOTHING = "nothing"
-    CHANGED = "changed"
-    MERGED = "merged"
-    NOT_LISTED = "not-listed"
-
-
-@kind("merge-refused")
-class MergeRefused(Message):
-    """The reply that says why ``/ecos merge`` was refused."""
-
-    failed: ClassVar[bool] = True
-
-    why: MergeRefusalReason
-    changed: tuple[IssueId, ...] = ()
-    """The pull requests that may have changed after the comment, or that it names in vain."""
-    left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[MergeCaveat, ...] = ()
-
-
-@kind("merge-accepted")
-class MergeAccepted(Message):
-    """The reply that lists what ecos will merge, and what it leaves out."""
-
-    pulls: tuple[PinnedPull, ...]
-    """The pull requests of the request. One that is known to stop has that stage already."""
-    left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[MergeCaveat, ...] = ()
-
-
-@kind("merge-cancelled")
-class MergeCancelled(Message):
-    """The reply to ``/ecos merge --cancel``."""
-
-    omits_hidden_items: ClassVar[bool] = True
-
-    had_request: bool
-    ended: tuple[PinnedPull, ...] = ()
-    """The pull requests of the request that were merged or stopped before the cancellation."""
-
-
-@kind("merge-finished")
-class MergeFinished(Message):
-    """The final report of a request, which says what was merged and what was not."""
-
-    waits: ClassVar[bool] = True
-    omits_hidden_items: ClassVar[bool] = True
-
-    item: IssueId
-    pulls: tuple[PinnedPull, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,6 +69,7 @@ class _NoteValues:
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
     is_foreseen: bool
+    is_comment: bool
 
 
 def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
@@ -227,6 +156,7 @@ def explain_note(
         is_by_agent=is_agent_pull(pull, audience.state),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
+        is_comment=audience.where is not None,
     )
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
@@ -260,13 +190,6 @@ def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Ma
     """Say how this reader asks for the merge of ``item``: in its thread, or on the terminal."""
     thread = audience.render_item_link(item) if audience.where else ""
     return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread)
-
-
-def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
-    """Render ``rows`` as a bullet list below ``title``, or return "" if there are no rows."""
-    lines = truncate_list([f"- {row}" for row in rows], audience)
-    body = "\n".join(lines)
-    return f"{title}\n\n{body}\n\n" if body else ""
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
@@ -319,135 +242,8 @@ def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, 
         return str(TEXTS[language].unread_comments())
     is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
     why = "unconfirmed" if is_unconfirmed else caveat.why.value
-    return str(
-        TEXTS[language].concern(why=why, name=str(get_issue_ref(audience.state, caveat.item)), in_review=in_review)
-    )
-
-
-def _quote_comment(caveat: MergeCaveat, audience: Audience) -> str:
-    words = audience.words(caveat.comment.text) if caveat.comment and caveat.comment.text else None
-    return f"\n  > {quote_as_code(words, MAX_QUOTED_CHARS)}" if words else ""
-
-
-def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    rows = (
-        f"{audience.render_item_link(caveat.item)} {explain_caveat(caveat, audience, audience.language)}"
-        + _quote_comment(caveat, audience)
-        for caveat in caveats
-        if audience.can_see_item(caveat.item)
-    )
-    return _render_titled_list(say.unfinished(), rows, audience)
-
-
-def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    rows = (
-        f"{audience.render_item_link(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
-        for row in left_out
-        if audience.can_see_item(row.pull)
-    )
-    return _render_titled_list(say.left_out(), rows, audience)
-
-
-def _render_refusal(message: MergeRefused, audience: Audience) -> str:
-    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, message.changed)))
-    refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
-    left_out = _render_left_out_pulls(message.left_out, audience)
-    return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
-
-
-def _announce_steps(pinned: PinnedPull, audience: Audience) -> Markdown:
-    """Return the sentences that say what ecos does with a pull request before it merges it."""
-    language = audience.language
-    reader = PinReader(audience, language)
-    sentences = (
-        None if pinned.despite_checks else announce_test(pinned.test_plan, audience, language),
-        announce_pins(pinned, reader),
-        announce_update(pinned, language),
-    )
-    return Markdown(" ").join(filter(None, sentences)) + _render_findings(pinned, reader)
-
-
-def _render_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
-    findings = list_pin_findings(pinned, reader)
-    rows = (f"**{finding.words}**" if finding.is_warning else finding.words for finding in findings)
-    return Markdown("".join(f"\n  - {row}" for row in rows))
-
-
-def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
-    """Say why a pull request will stop. The cause may pass, so also show what the request covers of its pins."""
-    reader = PinReader(audience, audience.language)
-    words = f"{_render_stop(pinned, audience)} {announce_pins(pinned, reader)}".rstrip()
-    return f"{words}{_render_findings(pinned, reader)}"
-
-
-def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
-    words = describe_stage(pinned, audience, audience.language)
-    findings = name_unshown_findings(pinned, PinReader(audience, audience.language))
-    return f"{audience.render_item_link(pinned.pull)} {words} {findings}".rstrip()
-
-
-def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    visible = [pinned for pinned in message.pulls if audience.can_see_item(pinned.pull)]
-    rows = (
-        say.pinned(
-            name=audience.render_item_link(pinned.pull),
-            commit=pinned.head[:7],
-            base=pinned.base,
-            despite_checks=pinned.despite_checks,
-            steps=_announce_steps(pinned, audience),
-        )
-        for pinned in visible
-        if not pinned.has_stopped
-    )
-    stops = (_render_foreseen_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
-    accepted = _render_titled_list(say.accepted(), rows, audience)
-    accepted += _render_titled_list(say.will_stop(), stops, audience)
-    left_out = _render_left_out_pulls(message.left_out, audience)
-    ending = say.how_to_go_on() if all(pinned.has_stopped for pinned in message.pulls) else say.how_to_cancel()
-    return f"{accepted}{left_out}{_render_caveats(message.caveats, audience)}{ending}"
-
-
-def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:
-    cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
-    if not any(audience.can_see_item(pinned.pull) for pinned in message.ended):
-        return cancelled
-    return f"{cancelled}\n\n{_render_outcomes(message.ended, audience)}"
-
-
-def _render_final_report(message: MergeFinished, audience: Audience) -> str:
-    return _render_outcomes(message.pulls, audience)
-
-
-def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
-    link = audience.render_item_link(pinned.pull)
-    harm = describe_harm(pinned.pull, audience, audience.language)
-    remark = harm or explain_merged_gap(pinned, audience, audience.language)
-    row = f"{link} {remark}" if remark else link
-    old_pins = describe_old_pins(pinned.pull, PinReader(audience, audience.language))
-    return f"{row}\n  - {old_pins}" if old_pins else row
-
-
-def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
-    merged = [_render_merged_pull(pinned, audience) for pinned in pulls if pinned.stage is MergeStage.MERGED]
-    stopped = [_render_stop(pinned, audience) for pinned in pulls if pinned.stage is not MergeStage.MERGED]
-    without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
-    report = _render_titled_list(say.merged(), merged, audience) or f"{without_merges}\n\n"
-    if stopped:
-        report += f"{_render_titled_list(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
-    return report.strip()
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(MergeRefused, _render_refusal),
-    MessageRenderer(MergeAccepted, _render_acceptance),
-    MessageRenderer(MergeFinished, _render_final_report),
-    MessageRenderer(MergeCancelled, _render_cancellation),
-)
+    name = str(get_issue_ref(audience.state, caveat.item))
+    return str(TEXTS[language].concern(why=why, name=name, in_review=in_review, is_comment=audience.where is not None))
 
 
 def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:

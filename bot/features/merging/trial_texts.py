@@ -11,7 +11,6 @@ from bot.state.feature_tables.merges import MergeCause, PinnedPull
 from bot.state.feature_tables.pull_tests import find_pin_result, get_pull_tests
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.state.visibility import may_show_code
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import IssueId, Language, RepoId
@@ -53,10 +52,7 @@ class PinReader:
         return self.say.entries(shown=Markdown(", ").join(shown), more=omitted_count + len(entries) - len(shown))
 
     def _may_read_code(self, repo: RepoId) -> bool:
-        audience = self.audience
-        if audience.where:
-            return may_show_code(audience.state, repo, audience.where.id)
-        return audience.can_name_repo(repo) and (self.readable is None or repo in self.readable)
+        return self.audience.may_read_code(repo) and (self.readable is None or repo in self.readable)
 
 
 def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = False) -> tuple[PinFinding, ...]:
@@ -73,7 +69,13 @@ def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = 
             findings.append(_warn(say.stale_files_announced(files=reader.quote_names(trial.stale_files))))
     elif trial.changes or trial.stale_files:
         has_new_source = any(change.has_new_source for change in trial.changes)
-        findings.append(_warn(say.findings_hidden(name=name, has_new_source=has_new_source)))
+        findings.append(
+            _warn(
+                say.findings_hidden(
+                    name=name, is_comment=reader.audience.where is not None, has_new_source=has_new_source
+                )
+            )
+        )
     if trial.needs_review:
         findings.append(_warn(say.pin_review_announced()))
     return tuple(findings)
@@ -85,6 +87,17 @@ def name_unshown_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
     if note and note.cause is MergeCause.PINS_CHANGED and note.names and reader.may_see_names(pinned.pull):
         return reader.say.unshown_findings(names=reader.quote_names(note.names))
     return Markdown("")
+
+
+def describe_moved_pins(pull: IssueId, reader: PinReader) -> Markdown:
+    """Return the sentence that names the pins which ecos has moved in ``pull``, if it has moved any."""
+    audience = reader.audience
+    results = get_pull_tests(pull, audience.state).results
+    targets = {pin.package: pin.target for result in results for pin in result.moved_pins}
+    if not (targets and all(map(audience.can_name_repo, list_pin_repos(pull, audience.state)))):
+        return Markdown("")
+    moves = [Markdown(" → ").join((_quote(package), _quote(_shorten(target)))) for package, target in targets.items()]
+    return reader.say.pins_moved(moves=reader.join_entries(moves) if reader.may_see_names(pull) else "")
 
 
 def describe_old_pins(pull: IssueId, reader: PinReader) -> Markdown:

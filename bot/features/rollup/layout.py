@@ -5,7 +5,7 @@ shows only what its readers may read, and no time except those of its contents, 
 these do.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, islice
 
@@ -17,6 +17,7 @@ from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import format_day, render_link_phrase, take_rows_that_fit
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
+from bot.registry import Registry
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
@@ -46,6 +47,11 @@ MAX_GRAPH_NODES = 16
 MAX_CYCLE_ITEMS = 6
 """The most items of a cycle that are named."""
 PROGRESS_BAR_WIDTH = 12
+MAX_LENGTH = 64_000
+"""Where an opening and the lists together have more code points, the lists are left out."""
+
+ROLL_UP_OPENINGS = Registry[Callable[[IssueId, Audience], str]]()
+"""The functions that return what a roll-up shows above its progress, or nothing."""
 
 
 def render_roll_up(
@@ -102,7 +108,9 @@ def render_roll_up(
         _render_dependency_graph(data, audience, texts),
         f"---\n\n{proposal}" if proposal else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
     )
-    return "\n\n".join(part for part in parts if part)
+    openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
+    is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
+    return "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
 
 
 def _render_heading(data: RollupData, audience: Audience, texts: TemplateMacros, changed_at: Instant) -> str:

@@ -21,7 +21,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
-from bot.state.visibility import may_name_repository
+from bot.state.visibility import may_name_repository, may_show_code
 from bot.text.escape import escape_markdown, quote_as_code
 from bot.text.outline import read_entry_texts
 from bot.text.templates import Markdown
@@ -105,6 +105,10 @@ class Audience:
     def can_name_repo(self, repo: RepoId) -> bool:
         return _can_name_repo(self.state, self.where, repo)
 
+    def may_read_code(self, repo: RepoId) -> bool:
+        """Return whether these readers may be shown names and words from the files of ``repo``."""
+        return may_show_code(self.state, repo, self.where.id) if self.where else self.can_name_repo(repo)
+
     def has_lost_links(self, item: IssueId) -> bool:
         """Return whether ``item`` has a link that is hidden here only because its other end is out of reach."""
         full_state = self.state.include_unreachable_repos()
@@ -149,7 +153,7 @@ class Audience:
         """Return the time since which ``item`` has its state, or 0 while ecos does not know the item."""
         return self.state.in_state_since.get(item, Instant(0))
 
-    def render_item_link(self, item: IssueId) -> Markdown:
+    def render_item_link(self, item: IssueId, anchor: str = "") -> Markdown:
         """Render ``item`` as ``REPO#12``, in a link that leaves no entry in that item's timeline.
 
         Where GitHub has no host for such links, an upstream item is named in a code span. The terminal gets
@@ -162,7 +166,7 @@ class Audience:
             return Markdown(quote_as_code(short_name))
         pages = _REDIRECT_HOSTS.get(self.pages, self.pages)
         name = self.state.repositories[item.repo].snapshot.name
-        return Markdown(f"[{escape_markdown(short_name)}]({pages}/{name}/issues/{item.number})")
+        return Markdown(f"[{escape_markdown(short_name)}]({pages}/{name}/issues/{item.number}{anchor})")
 
     def render_short_name(self, item: IssueId) -> Markdown:
         """Render the name of ``item`` as people in the thread would type it, such as ``REPO#12``.

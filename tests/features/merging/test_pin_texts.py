@@ -10,7 +10,7 @@ from bot.features.checks.review import describe_review
 from bot.features.merging.listing import MergeListing
 from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.merging.texts import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
+from bot.features.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
 from bot.features.merging.tools.service import describe_merge
 from bot.features.merging.trial_texts import PinReader, list_pin_findings
 from bot.features.runs.turns.live_facts import LiveFacts

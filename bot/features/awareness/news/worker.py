@@ -5,12 +5,13 @@ from collections.abc import Sequence
 
 from bot.backoff import compute_backoff
 from bot.features.awareness.needs import Entry
-from bot.features.awareness.news.events import Event
+from bot.features.awareness.news.events import PLAN_FINISHED, Event
 from bot.features.awareness.news.facts import ToldCauses, TurnAnnounced, TurnsSeen
 from bot.features.awareness.news.stored import find_changed_rows, restore_news_record
 from bot.features.awareness.news.texts import describe_turns
 from bot.features.awareness.news.threads import is_told_elsewhere, list_thread_events, map_items_to_threads
 from bot.features.awareness.news.tracker import NewsTracker
+from bot.features.awareness.stage.outlook import is_review_on_github
 from bot.features.runs.turns.live_facts import LiveFacts, get_live_facts
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
@@ -29,6 +30,7 @@ LOOK_INTERVAL = Duration(3_000)
 """The shortest time between two looks. Two must find an event, since the webhooks of one step arrive one by one."""
 BUSY_INTERVAL = Duration(30_000)
 """The longest time between two looks while a runner may disappear, or a comment may become due."""
+MAX_WAIT_FOR_ROLL_UP = Duration(2 * 60_000)
 
 
 def _select_if_agents_were_asked(state: State) -> State | None:
@@ -118,4 +120,5 @@ class TurnAnnouncer(FeatureWorker):
 def _is_settled(event: Event, tracker: NewsTracker, state: State, now: Instant) -> bool:
     """Return whether ``event`` has stayed, and the review that its comment links to is written or overdue."""
     assert event.item is not None
-    return tracker.measure_age(event, now) >= LOOK_INTERVAL
+    awaits_roll_up = event.kind == PLAN_FINISHED and not is_review_on_github(event.item, state)
+    return tracker.measure_age(event, now) >= (MAX_WAIT_FOR_ROLL_UP if awaits_roll_up else LOOK_INTERVAL)

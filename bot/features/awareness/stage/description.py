@@ -41,14 +41,18 @@ class StageDescription:
 def describe_plan_stage(plan: IssueId, finder: StageFinder, language: Language) -> StageDescription | None:
     """Describe where ``plan`` is, or return None if it has no stage, as when only people work on it."""
     position = finder.find_position(plan)
-    if position is None:
-        return None
+    return describe_position(plan, position, finder.audience, language) if position else None
+
+
+def describe_position(
+    plan: IssueId, position: PlanPosition, audience: Audience, language: Language
+) -> StageDescription:
     texts = TEXTS[language]
     condition = position.condition
     stage = STAGE_BY_CONDITION[condition]
     counts = position.counts
-    next_path = _find_next_path(plan, position, finder.audience)
-    awaited = finder.audience.render_short_name(position.awaited) if position.awaited else ""
+    next_path = _find_next_path(plan, position, audience)
+    awaited = audience.render_short_name(position.awaited) if position.awaited else ""
     return StageDescription(
         stage=stage,
         condition=condition,

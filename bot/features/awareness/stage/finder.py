@@ -67,12 +67,16 @@ class StageFinder:
         issues = self._list_issues(plan)
         if not is_open:
             return self._find_closed_position(plan, issues)
-        turns = [*map(self._turns.find_turn, sorted(find_remaining_items(plan, self._work)))]
+        turns = self.list_turns(plan)
         if not self._is_given_to_agents(plan, issues, turns):
             return None
         unmerged = [turn for turn in turns if not self._is_merged(turn)]
         counts = self._count_issues(plan, issues, unmerged)
         return self._find_open_position(plan, unmerged, counts) if counts.total else None
+
+    def list_turns(self, plan: IssueId) -> list[Turn]:
+        """List the turn at each open item of ``plan``."""
+        return [*map(self._turns.find_turn, sorted(find_remaining_items(plan, self._work)))]
 
     def _list_issues(self, plan: IssueId) -> set[IssueId]:
         """List the pieces of ``plan``, with those of each sub-plan in its place."""

@@ -1,0 +1,70 @@
+"""Tells whether a person could read the warnings of a merge on GitHub before they asked for it.
+
+A comment of ecos that shows warnings has a hidden line with their keys. So the thread itself is the record, also
+after a restore.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from hashlib import sha256
+
+from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.pin_choice import digest_findings
+from bot.features.merging.remote_repository import find_remote_repository
+from bot.github.changes import ChangedComment, ListEndpoint
+from bot.github.objects import Comment, to_actor, to_instant
+from bot.github.pulls import Send
+from bot.record.inbound import CommentWritten
+from bot.state.feature_tables.merges import PinnedPull
+from bot.state.model import State
+from bot.vocabulary import CommentId, Instant
+
+_MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
+_CODE_BLOCK = re.compile(r"^(`{3,})[^`\n]*\n.*?^\1", re.MULTILINE | re.DOTALL)
+
+
+def list_warning_keys(pulls: Sequence[PinnedPull], caveats: Iterable[MergeCaveat], state: State) -> set[str]:
+    """Return a key for each warning of a list. One about a pull request is new again with each commit."""
+    heads = {pinned.pull: pinned.head for pinned in pulls}
+    warnings = [(caveat.item, f"{caveat.why} {caveat.comment.id if caveat.comment else ''}") for caveat in caveats]
+    for pinned in pulls:
+        if findings := digest_findings(pinned, state):
+            warnings.append((pinned.pull, findings))
+        if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
+            warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
+    return {
+        sha256(f"{item.repo}#{item.number} {heads.get(item)} {warning}".encode()).hexdigest()[:12]
+        for item, warning in warnings
+    }
+
+
+def render_warning_mark(keys: Collection[str]) -> str:
+    return f"<!-- ecos:warned {' '.join(sorted(keys))} -->" if keys else ""
+
+
+def read_warning_keys(body: str) -> set[str]:
+    """Return the keys in a comment of ecos. Words that it quotes begin a line only in a code block."""
+    return {key for keys in _MARK.findall(_CODE_BLOCK.sub("", body)) for key in keys.split()}
+
+
+def was_readable_before(shown: Comment, request: CommentId, requested_at: Instant) -> bool:
+    """Return whether ``shown`` had its present text before the comment ``request``. GitHub's times are seconds."""
+    changed_at = to_instant(shown.updated_at)
+    is_unedited = shown.updated_at == shown.created_at
+    return changed_at < requested_at or (changed_at == requested_at and is_unedited and shown.id < request)
+
+
+async def fetch_shown_warnings(request: CommentWritten, state: State, send: Send) -> set[str]:
+    """Fetch the keys of the warnings that the thread had before the comment ``request``. Raises Outage."""
+    thread = request.item.id
+    remote = find_remote_repository(thread.repo, state, send)
+    if remote is None or state.app is None:
+        return set()
+    endpoint = ListEndpoint("comments", f"issues/{thread.number}/comments", ChangedComment, size=100)
+    return {
+        key
+        for comment in await remote.fetch_list(endpoint) or ()
+        if to_actor(comment.user).id == state.app.user
+        if was_readable_before(comment, request.comment.id, request.comment.created_at)
+        for key in read_warning_keys(comment.body or "")
+    }
