@@ -1,7 +1,7 @@
 """Lists the permissions and events that the App needs, and finds those that an installation lacks.
 
-``app.yml`` asks for exactly these, and ``tests/test_tidy.py`` says why each is needed. GitHub always sends
-the events about installations, so they are not listed here.
+``app.yml`` asks for exactly the needed ones, and ``tests/test_tidy.py`` gives the reason for each. GitHub always
+sends the events about installations, so they are not listed here.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -24,6 +24,8 @@ PERMISSIONS: Mapping[str, Literal["read", "write"]] = {
     "merge_queues": "read",
     "statuses": "read",
 }
+MERGE_PERMISSIONS: Mapping[str, Literal["write"]] = {"contents": "write", "actions": "write", "workflows": "write"}
+"""What the owner of an App may add so that it can merge, and run workflows again."""
 EVENTS = (
     *("issues", "issue_comment", "pull_request", "repository"),
     *("sub_issues", "issue_dependencies"),

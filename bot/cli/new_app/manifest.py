@@ -13,6 +13,7 @@ from bot.cli.new_app.account import AccountKind
 from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, SUGGESTED_DASHBOARD_PORT
 from bot.config.values import validate_http_url
 from bot.errors import Misconfigured
+from bot.github.app_permissions import MERGE_PERMISSIONS
 
 MAX_APP_NAME_LENGTH = 34
 """GitHub refuses the name of an App if it has more characters than this."""
@@ -40,6 +41,7 @@ class PlannedApp:
     dashboard: str = f"http://127.0.0.1:{SUGGESTED_DASHBOARD_PORT}"
     kind: AccountKind = AccountKind.UNKNOWN
     """The kind of account that GitHub reports for ``org``, or without one for the first of ``owners``."""
+    may_merge: bool = False
 
     @property
     def host(self) -> str:
@@ -104,6 +106,7 @@ class PlannedApp:
             "name": self.name or template["name"],
             "url": f"{self.pages}/{quote(self.org, safe='')}",
             "public": self.public,
+            "default_permissions": {**template["default_permissions"], **(MERGE_PERMISSIONS if self.may_merge else {})},
             "redirect_url": redirect_url,
             "callback_urls": [self.dashboard + SIGN_IN_CALLBACK_PATH],
             "hook_attributes": {"url": self.hook or PLACEHOLDER_WEBHOOK_URL, "active": bool(self.hook)},

@@ -7,7 +7,7 @@ import re
 import socket
 import sys
 import webbrowser
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
@@ -19,7 +19,7 @@ from urllib.parse import parse_qs, urlsplit
 import click
 
 from bot.api.server import HttpServer, get_socket_url
-from bot.cli.new_app import files
+from bot.cli.new_app import files, first_policy
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import (
@@ -58,6 +58,11 @@ _RULESET_ADVICE = (
     "in a ruleset (docs/github-app.md). "
     "On GitHub's free plan, private repositories cannot require checks"
 )
+_MERGE_QUESTION = (
+    "ecos can merge pull requests when a person comments `/ecos merge`, and run failed workflows again.\n"
+    "For that, the App needs write access to your code, workflows and Actions. Whoever has its key can use that too.\n"
+    "Give the App these permissions?"
+)
 _MANIFEST_CODE = re.compile(r"[\w-]{8,100}")
 
 
@@ -73,6 +78,7 @@ class Options:
     port: int
     replace: bool
     dashboard: str | None = None
+    merge: bool | None = None
 
 
 @click.command("setup")
@@ -86,6 +92,11 @@ class Options:
 @click.option("--name", default="", help="The App's name. It must be unique on GitHub.")
 @click.option("--github", metavar="URL", help="The address of your GitHub Enterprise server.")
 @click.option("--public", is_flag=True, help="Let other accounts install the App, and sign in to the dashboard.")
+@click.option(
+    "--merge/--no-merge",
+    default=None,
+    help="Give the App the permissions for merging. By default ecos asks, and without a terminal it gives none.",
+)
 @click.option("--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, show_default=True,
               help="The port of the set-up page on this machine.")  # fmt: skip
 @click.option("--replace", is_flag=True, help="Replace the key and the settings of an earlier App.")
@@ -96,6 +107,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
 
     They go to the data folder (ECOS_DATA_DIR), where `ecos serve` finds them. Without --url the App's webhook is off,
     and ecos asks GitHub for changes, so it needs no public address. The settings of `ecos init` stay.
+
+    A new installation also gets an ecosystem.yml there. One that exists is never changed.
     """
     options = Options(**chosen)
     environment = terminal.load_settings()
@@ -111,7 +124,7 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
         )
     dashboard_url, dashboard_settings = _plan_dashboard(options, environment)
     planned = dataclasses.replace(_plan_app(options, settings), dashboard=dashboard_url)
-    planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned))
+    planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
     if (reason := explain_why_public(planned.owners, options.org)) and not options.public:
         print_safe_text(
             f"The App will be public, since {reason}: a private one can be installed only on its owner's account. "
@@ -120,7 +133,20 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     if not planned.hook:
         print_safe_text("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
     app = asyncio.run(_register_app(planned, options, settings, environment, dashboard_settings))
-    _show_next_steps(app, planned, settings, terminal.environment)
+    new_policy = None
+    if not existing_files and first_policy.needs_first_policy(settings):
+        try:
+            new_policy = first_policy.write_first_policy(settings.data_dir, app.owner, planned)
+        except Misconfigured as error:  # The App exists now, so its next steps must still be shown.
+            print_safe_text(f"{error}.", err=True)
+    _show_next_steps(app, planned, settings, terminal.environment, new_policy=new_policy)
+
+
+def choose_merging(option: bool | None) -> bool:
+    """Return whether a person wants the App to merge, by ``--merge`` or else by an answer."""
+    if option is not None:
+        return option
+    return has_terminal() and click.confirm(_MERGE_QUESTION, err=True)
 
 
 def _plan_app(options: Options, settings: Settings) -> PlannedApp:
@@ -306,7 +332,9 @@ async def _handle_pasted_line(site: SetupSite, line: str) -> None:
         print_safe_text(f"{error}.")
 
 
-def _show_next_steps(app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str]) -> None:
+def _show_next_steps(
+    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str], *, new_policy: Path | None
+) -> None:
     folder = settings.data_dir
     overriding = _list_overriding_variables(exported, folder)
     steps = [*filter(None, [planned.advise_making_public(app.owner, app.slug)])]
@@ -316,11 +344,7 @@ def _show_next_steps(app: RegisteredApp, planned: PlannedApp, settings: Settings
             f"what it sets comes before {get_settings_path(folder)}"
         )
     steps.append(f"Install it on your repositories: {app.install_url}")
-    if settings.policy is None:
-        steps.append(
-            "Write an ecosystem.yml with your owners and master issues (docs/reference/running.md), and add the line "
-            f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(folder)}"
-        )
+    steps += _list_policy_steps(planned, settings, new_policy)
     if planned.hook and not app.webhook_secret:
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
     data_dir_setting = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
@@ -331,6 +355,7 @@ def _show_next_steps(app: RegisteredApp, planned: PlannedApp, settings: Settings
         f"{start}: {serve}{'' if planned.hook else ' --poll'}",
         f"{proxy if planned.hook else 'Check all'}: {doctor}",
         _RULESET_ADVICE,
+        "To let agents plan and work, start a runner (docs/github-app.md)",
     ]
     print_safe_text(
         f"\n{app.name} is registered for {app.owner}. Only you can read these files:\n"
@@ -340,6 +365,19 @@ def _show_next_steps(app: RegisteredApp, planned: PlannedApp, settings: Settings
     paths = {"key_file": get_app_key_path(folder), "settings_file": get_settings_path(folder)}
     numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
     show_result({**app_fields, **paths, "next": steps}, numbered)
+
+
+def _list_policy_steps(planned: PlannedApp, settings: Settings, new_policy: Path | None) -> Iterator[str]:
+    if new_policy:
+        yield f"Read {new_policy}, which says what ecos and agents may do"
+        return
+    if settings.policy is None:
+        yield (
+            "Write an ecosystem.yml with your owners and master issues (docs/reference/running.md), and add the line "
+            f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(settings.data_dir)}"
+        )
+    if planned.may_merge and not (settings.policy and settings.policy.merge):
+        yield "To turn merging on, add `merge: true` to your ecosystem.yml"
 
 
 def _list_overriding_variables(exported: Mapping[str, str], folder: Path) -> list[str]:

@@ -1,5 +1,6 @@
 """``ecos setup``: how it interprets its options, and its warnings and error messages."""
 
+import io
 import socket
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -12,8 +13,11 @@ from bot.cli.main import main
 from bot.cli.new_app import files
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
+from bot.cli.new_app.first_policy import needs_first_policy, write_first_policy
 from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_url, explain_why_public
+from bot.cli.new_app.setup import choose_merging
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
+from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
 from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -153,6 +157,55 @@ def test_setup_reports_busy_port_invalid_options_and_unusable_data_folder(
     assert "--name has 35 characters: GitHub takes 34" in told(*URL, "--name", "a" * 35)
     assert "--github is 'here'" in told(*URL, "--github", "here")
     assert "ECOS_DATA_DIR" in told(*URL, ECOS_DATA_DIR="/proc/x")
+
+
+@pytest.mark.parametrize(
+    ("option", "is_terminal", "typed", "contents"),
+    [
+        (None, False, "y\n", "read"),
+        (None, True, "\n", "read"),
+        (None, True, "y\n", "write"),
+        (False, True, "y\n", "read"),
+        (True, False, "", "write"),
+    ],
+)
+def test_app_may_write_code_only_if_a_person_chooses_merging(
+    monkeypatch: pytest.MonkeyPatch, *, option: bool | None, is_terminal: bool, typed: str, contents: str
+) -> None:
+    monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+    monkeypatch.setattr("sys.stdin.isatty", lambda: is_terminal)
+
+    manifest = replace(new(), may_merge=choose_merging(option)).build_manifest("")
+
+    assert manifest["default_permissions"]["contents"] == contents
+
+
+@pytest.mark.parametrize(("org", "may_merge"), [("", True), ("geri", False)])
+def test_first_policy_has_the_label_rule_joint_runs_and_the_choice_of_merging(
+    tmp_path: Path, org: str, may_merge: bool
+) -> None:
+    write_first_policy(tmp_path, "geri", replace(new(org=org), may_merge=may_merge))
+
+    policy = read_settings(read_settings_file(tmp_path), complete=False).policy
+    assert policy is not None
+    assert (policy.owners, policy.agent_rules.label, policy.run_together) == (("geri",), "agent-ready", True)
+    assert (policy.merge, policy.trust_same_readers) == (may_merge, not org)
+
+
+@pytest.mark.parametrize("existing", ["data/ledger.sqlite", "data/ecosystem.yml", "ecosystem.yml", "named.yml"])
+def test_no_first_policy_is_written_where_the_user_may_have_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, existing: str
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("data").mkdir()
+    variables = {"ECOS_DATA_DIR": "data"}
+    assert needs_first_policy(read_settings(variables, complete=False))
+
+    Path(existing).write_text("owners: [geri]")
+    if existing == "named.yml":
+        variables["ECOS_ECOSYSTEM"] = existing
+
+    assert not needs_first_policy(read_settings(variables, complete=False))
 
 
 Ask = Callable[[Mapping[str, str]], httpx.Response]

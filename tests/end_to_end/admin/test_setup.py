@@ -49,7 +49,7 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
         policy.write_text("owners: [gerivdb]")
         given = {"ECOS_ECOSYSTEM": str(policy)}
         dashboard = f"http://127.0.0.1:{find_free_ports(1)[0]}"
-        options = ("--org", "gerivdb", "--dashboard", dashboard)
+        options = ("--org", "gerivdb", "--dashboard", dashboard, "--merge")
         async with run_setup(life, *options, **given) as (process, page):
             assert "outside collaborators cannot" in (await browser.get(page)).text
             done = await browser.get(await create_app_on_github(browser, page))
@@ -61,6 +61,9 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
         assert f'href="{install}"' in done.text
         assert install in out.decode()
         assert "free plan, private repositories cannot require checks" in out.decode()
+        assert (app.permissions["contents"], app.permissions["workflows"]) == ("write", "write")
+        assert policy.read_text() == "owners: [gerivdb]"
+        assert "add `merge: true`" in out.decode()
 
         key = (folder / "app.pem").read_text()
         for shown in (out.decode(), done.text):
@@ -98,6 +101,8 @@ async def test_setup_with_a_webhook_url_turns_off_polling_and_keeps_other_settin
 
     saved = read_settings_file(folder)
     assert (process.returncode, saved["ECOS_POLL"], saved["ECOS_PORT"]) == (0, "no", "9000")
+    assert life.world.store.app.permissions["contents"] == "read"
+    assert "\nmerge: false\n" in (folder / saved["ECOS_ECOSYSTEM"]).read_text()
 
 
 async def test_setup_rejects_the_org_option_for_a_personal_account(tmp_path: Path) -> None:
