@@ -103,7 +103,7 @@ def _print_ready(environment: Mapping[str, str], result: ReadyList) -> None:
 
 def _is_operator(environment: Mapping[str, str]) -> bool:
     """Return whether the caller is the operator at the data folder's terminal, and not an agent, which has a token."""
-    return not any(read_variables_with_defaults(environment)[name] for name in ("ECOS_URL", "ECOS_TOKEN"))
+    return not (read_variables_with_defaults(environment)["ECOS_TOKEN"] or remote.find_remote_url(environment))
 
 
 def _call_tool(environment: Mapping[str, str], tool: Operation[Params, Result], params: Params) -> Result:

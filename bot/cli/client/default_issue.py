@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 
 from bot.cli.client.ledger import open_ledger_view_or_empty
+from bot.cli.client.remote import find_remote_url
 from bot.cli.output.formatting import print_safe_text
 from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
@@ -14,7 +15,7 @@ def find_first_open_master(environment: Mapping[str, str]) -> str | None:
 
     The result is also None for a bot on another machine, since the ledger here is not that bot's.
     """
-    if environment.get("ECOS_URL", "").strip():
+    if find_remote_url(environment):
         return None
     with open_ledger_view_or_empty(environment) as ledger_view:
         for item in list_masters_in_order(ledger_view.state):

@@ -5,6 +5,7 @@ call.
 """
 
 import asyncio
+import os
 from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
@@ -14,13 +15,29 @@ from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
 from bot.cli.client import local_bot
 from bot.cli.client.worktree import derive_worktree_name
+from bot.config.folder import get_ledger_path
 from bot.config.installation import add_installation_to_environment
 from bot.config.messaging import read_remote_settings
-from bot.config.variables import read_variables_with_defaults
+from bot.config.settings_file import read_settings_file
+from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import EcosError, Misconfigured, UserMistake
 
 if TYPE_CHECKING:
     from bot.api.rpc.client import HttpxRpcClient
+
+
+def find_remote_url(environment: Mapping[str, str]) -> str:
+    """Return ``ECOS_URL``, or an empty text if the command is for the bot of the data folder.
+
+    A server's settings file has its own address for other machines, which its operator's commands do not use.
+    """
+    remote_settings = read_remote_settings(read_variables_with_defaults(environment))
+    folder = get_data_dir(environment)
+    if remote_settings.url and not remote_settings.token and os.path.lexists(get_ledger_path(folder)):
+        own_url = read_remote_settings(read_variables_with_defaults(read_settings_file(folder))).url
+        if own_url == remote_settings.url:
+            return ""
+    return remote_settings.url
 
 
 def resolve_address(environment: Mapping[str, str]) -> BotAddress:
@@ -29,7 +46,7 @@ def resolve_address(environment: Mapping[str, str]) -> BotAddress:
     Without them, the result is the bot of the data folder with the terminal's own token.
     """
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
-    if remote_settings.url and not remote_settings.token:
+    if find_remote_url(environment) and not remote_settings.token:
         raise Misconfigured("ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one")
     if not remote_settings.token:
         return BotAddress(local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment))
@@ -44,7 +61,7 @@ def create_rpc_client(environment: Mapping[str, str]) -> "HttpxRpcClient":
     from bot.api.rpc.client import HttpxRpcClient  # noqa: PLC0415
 
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
-    if not remote_settings.url:
+    if not find_remote_url(environment):
         _refuse_pbft_replica(environment)
     return HttpxRpcClient(resolve_address(environment), remote_settings.deadline)
 
@@ -87,7 +104,7 @@ def call_operation(environment: Mapping[str, str], operation: Operation[Params, 
             return await bot.call(operation, params)
 
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
-    if remote_settings.url:
+    if find_remote_url(environment):
         return asyncio.run(call_remote_bot())
     try:
         return asyncio.run(
