@@ -25,7 +25,6 @@ from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.messages import check_messages
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_policy, check_privacy
-from bot.cli.checkup.preflight import check_agent_work
 from bot.cli.checkup.profiles import check_pauses, check_profiles
 from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
@@ -193,8 +192,7 @@ def _run_checks(
     if not settings_fault:
         yield from check_crews(environment, state, wall_clock())
     if can_ask_github and report.get("running") and not settings_fault:
-        yield from runners.check_server(environment)
-        yield from check_agent_work(environment, test_bases=not quick)
+        yield from runners.check_server(environment, test_bases=not quick)
 
 
 def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorFinding]:

@@ -8,7 +8,7 @@ from contextlib import aclosing
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
-from bot.cli.checkup.preflight import report_preflight_finding
+from bot.cli.checkup.preflight import check_agent_work, report_preflight_finding
 from bot.cli.client.remote import call_as_operator, call_operation
 from bot.config.folder import get_ledger_path
 from bot.config.messaging import read_remote_settings
@@ -57,15 +57,23 @@ def check_runner_machine(environment: Mapping[str, str]) -> Iterator[DoctorFindi
         yield from judge_server_report(report)
 
 
-def check_server(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
-    """Check the runners, the planner and the right to merge of the bot on this machine, and its address for others."""
-    environment = {**environment, "ECOS_TOKEN": ""}
+def check_server(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[DoctorFinding]:
+    """Check the bot on this machine: its address, runners, planner and right to merge, and the work for agents."""
+    setup = None
     try:
         if url := read_remote_settings(read_variables_with_defaults(environment)).url:
             yield asyncio.run(_check_rpc_route(url))
-        yield from judge_server_report(call_as_operator(environment, CHECK_SERVER, Nothing()))
+        report = call_as_operator({**environment, "ECOS_TOKEN": ""}, CHECK_SERVER, Nothing())
     except EcosError as error:
         yield report_skipped("runner", f"not checked: {error}")
+    else:
+        setup = report.runners
+        yield from judge_server_report(report)
+    if setup and setup.has_token_for_jobs and not setup.connected_agents:
+        # This command would stand in for the runner, and test a repository's code beside the App's key.
+        yield report_skipped("agents", "their work is checked once a runner is connected")
+    else:
+        yield from check_agent_work(environment, test_bases=test_bases)
 
 
 async def _check_rpc_route(url: str) -> DoctorFinding:

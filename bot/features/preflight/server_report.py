@@ -13,6 +13,8 @@ class RunnerSetup:
     """The agents whose runner is connected. An agent's token learns only of its own."""
     is_starting: bool
     """Whether the bot started so recently that a runner may not have connected yet."""
+    has_token_for_jobs: bool
+    """Whether some agent's token takes all jobs, so that the server itself need not be fit for them."""
     requires_label: bool
     planner: str
     """The bot's ``ECOS_PLANNER``."""

@@ -39,13 +39,15 @@ class ServerChecks:
         agents = {runner.profile for runner in live.runners}
         ports = caller.ports
         planner = choose_planning_profile(ports.planning_profile, "")
-        if not (agents or planner or any(grant.takes_all_jobs for grant in self._tokens.list_grants())):
+        has_token_for_jobs = any(grant.takes_all_jobs for grant in self._tokens.list_grants())
+        if not (agents or planner or has_token_for_jobs):
             return None
         if caller.grant != OPERATOR_GRANT:
             agents &= {caller.grant.name}
         return RunnerSetup(
             connected_agents=tuple(sorted(agents)),
             is_starting=live.is_starting,
+            has_token_for_jobs=has_token_for_jobs,
             requires_label=caller.state.policy.agent_rules.runner_label is not None,
             planner=ports.planning_profile,
             planner_obstacle=ports.job_board.explain_wait(build_planning_job(planner)) if planner else None,
