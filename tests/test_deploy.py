@@ -1,4 +1,4 @@
-"""Checks of the container and the systemd unit that do not run them. CI runs the container."""
+"""Checks of the container and the systemd units that do not run them. CI runs the container."""
 
 import os
 import re
@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[1]
-UNIT = ROOT / "deploy/ecos.service"
+UNITS = (ROOT / "deploy/ecos.service", ROOT / "deploy/ecos-runner.service")
 
 
 def instructions() -> list[tuple[str, str]]:
@@ -68,9 +68,19 @@ def test_containerfile_build_stage_produces_working_ecos_command(tmp_path: Path)
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd here")
-def test_systemd_unit_passes_systemd_analyze_verify(tmp_path: Path) -> None:
-    unit = tmp_path / UNIT.name
-    unit.write_text(UNIT.read_text("utf-8").replace("/opt/ecos/bin/ecos", sys.executable))
-    told = subprocess.run(["systemd-analyze", "verify", unit], capture_output=True, text=True, check=False)
+def test_systemd_units_pass_systemd_analyze_verify(tmp_path: Path) -> None:
+    for unit in UNITS:
+        (tmp_path / unit.name).write_text(unit.read_text("utf-8").replace("/opt/ecos/bin/ecos", sys.executable))
+    copies = [tmp_path / unit.name for unit in UNITS]
+    told = subprocess.run(["systemd-analyze", "verify", *copies], capture_output=True, text=True, check=False)
 
     assert (told.returncode, told.stderr) == (0, "")
+
+
+def test_runner_service_has_another_user_than_the_server_and_cannot_enter_its_folder() -> None:
+    server, runner = (dict(re.findall(r"(?m)^(\w+)=(.*)", unit.read_text("utf-8"))) for unit in UNITS)
+
+    assert runner["User"] not in (server["User"], "root")
+    assert server["StateDirectoryMode"] == "0700"
+    assert f"-/var/lib/{server['StateDirectory']}" in runner["InaccessiblePaths"].split()
+    assert runner["EnvironmentFile"].startswith("/etc/"), "an agent could link a file in its home to the server's"
