@@ -102,7 +102,8 @@ async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(s
         return pull
 
     monkeypatch.setattr(judge, "open_or_update_pull", lose_answer)
-    assert await plan.run_once() == ["pull-request", "push-failed"]
+    # Once the bot has found the push, it asks for one more test. The runner may or may not still be there for it.
+    assert await plan.run_once() in (["pull-request", "push-failed"], ["pull-request", "push-failed", "pull-request"])
 
     listed = await plan.request_merge()
 
