@@ -43,6 +43,7 @@ from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
 from bot.features.preflight.tools.server_checks import ServerChecks
 from bot.features.preflight.tools.service import PreflightService
+from bot.features.preflight.tools.thread_checks import ThreadChecks
 from bot.features.runs.released.handlers import ReleasedJobHandlers
 from bot.features.runs.service.handlers import RunService
 from bot.features.sessions.route import SessionEndpoint
@@ -328,6 +329,7 @@ class Bot:
         leader = LeaderHandlers(messaging.group, access, self._ports)
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group, leader)
         self.preflight = PreflightService(self.runs, leader)
+        self._ports.job_board.proposal_checker = ThreadChecks(self.preflight, access, self._ports)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [

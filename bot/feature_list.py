@@ -27,6 +27,7 @@ from bot.features.plan_finder.feature import PLAN_FINDER
 from bot.features.plan_lines.feature import PLAN_LINES
 from bot.features.plans.feature import PLANS
 from bot.features.polling.feature import POLLING
+from bot.features.preflight.feature import PREFLIGHT
 from bot.features.readers.feature import READERS
 from bot.features.rollup.feature import ROLLUP
 from bot.features.runs.comment.feature import RUN_COMMENT_FEATURE
@@ -72,6 +73,7 @@ FEATURES: tuple[Feature, ...] = (
     RUN_COMMENT_FEATURE,
     FOLDING,
     POLLING,
+    PREFLIGHT,
     READERS,
     PLAN_FINDER,
     STANDING_BACK,

@@ -16,9 +16,10 @@ from bot.features.claims.repairs.remark_comments import PostRemark
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
-from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.drafts.proposal_closing import CloseProposal
 from bot.features.drafts.proposal_editing import EditProposal, ProposalEditPlan
+from bot.features.drafts.proposal_notes import ProposalNote, WriteProposalNote
 from bot.features.drafts.section import SectionWritePlan
 from bot.features.folding.write import MinimizeComment
 from bot.features.merging.plan_closing import CloseMergedPlan
@@ -166,6 +167,13 @@ def an_edited_proposal(stage: ActionHarness) -> WriteTask:
     by = Provenance(stage.me, "anna", Permission.WRITE)
     action = EditProposal(stage.item, DraftId("1f0c7a2e"), by, TextId("old"), TextId("new"))
     return stage.task(action, comment=posted.result.comment, plan=ProposalEditPlan(OLDER, TEXT))
+
+
+def a_noted_proposal(stage: ActionHarness) -> WriteTask:
+    comment = stage.do(replace(a_reply(stage), text=set_section("", "draft", OLDER))).result.comment
+    posted_at = stage.world.store.comments[comment].updated_at // 1_000 * 1_000
+    note = ProposalNote(DraftId("1f0c7a2e"), TextId("note"), (), CommentTimes(posted_at, posted_at, edited=False))
+    return stage.task(WriteProposalNote(stage.item, note), comment=comment, text=TEXT, over=OLDER)
 
 
 def an_ended_question(stage: ActionHarness) -> WriteTask:
@@ -420,6 +428,13 @@ CASES = {
     ),
     "an edited proposal": Case(
         (EditProposal, None), "PATCH", an_edited_proposal, ActionHarness.comments, [set_section("", "draft", TEXT)]
+    ),
+    "a noted proposal": Case(
+        (WriteProposalNote, None),
+        "PATCH",
+        a_noted_proposal,
+        ActionHarness.comments,
+        [set_section(set_section("", "draft", OLDER), "note", TEXT)],
     ),
     "an ended question": Case(
         (EndQuestion, None),

@@ -9,8 +9,9 @@ from dataclasses import dataclass, field, replace
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign
-from bot.features.drafts.facts import SECTION_ASPECTS
+from bot.features.drafts.facts import SECTION_ASPECTS, ProposalNoted
 from bot.features.drafts.proposal_closing import CloseProposal, ProposalClosed
+from bot.features.drafts.proposal_notes import WriteProposalNote
 from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.features.runs.comment.feature import RUN_COMMENT
@@ -115,10 +116,11 @@ class CreatedObjectTracker:
                 objects.pop(comment, None)
             case DeleteReplies():
                 self._forget_deleted_replies(action, done)
-            case CloseProposal() | EndQuestion():
+            case CloseProposal() | EndQuestion() | WriteProposalNote():
                 proposal = objects.get(done.comment)
-                closed = done.details.get(ProposalClosed) or done.details.get(QuestionEnded)
-                if proposal and proposal.reply and closed and closed.was == proposal.reply[1]:
+                details = done.details
+                edit = details.get(ProposalClosed) or details.get(QuestionEnded) or details.get(ProposalNoted)
+                if proposal and proposal.reply and edit and edit.was == proposal.reply[1]:
                     objects[done.comment] = replace(proposal, reply=(proposal.reply[0], done.text or ""))
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):
                 issue = IssueId(action.repo, filed.number)

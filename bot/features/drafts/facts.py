@@ -230,6 +230,32 @@ class ProposalSeen(FeatureDetail):
     """The reason why the text cannot be written into the issue, if there is one."""
 
 
+@dataclass(frozen=True, slots=True)
+class CommentTimes:
+    """When a proposal's comment has changed, by GitHub's clock."""
+
+    updated_at: Instant
+    since: Instant
+    """The time of the last change that was not a note of ecos."""
+    edited: bool
+    """Whether ``since`` is the time of an edit rather than the time at which the comment was written."""
+
+
+@kind("proposal-noted")
+class ProposalNoted(WriteOutcomeDetail):
+    """The detail of a receipt which records that ecos wrote a note into a proposal at GitHub's time ``at``."""
+
+    before: CommentTimes
+    at: Instant
+    was: str
+    """The digest of the comment's text before the change, which shows whether a person had edited it."""
+
+
+@kind("proposal-edit-overwritten")
+class ProposalEditOverwritten(FeatureDetail):
+    """Records that ecos overwrote the person's edit of a proposal when it wrote a note."""
+
+
 class SectionEnd(StrEnum):
     """The outcome of an attempt to write or remove a section in an issue's body."""
 

@@ -1,6 +1,6 @@
 """Declares the commands, rules, folds, writes and workers that the drafts feature adds to the core."""
 
-from bot.features.drafts import proposal_editing
+from bot.features.drafts import proposal_editing, proposal_notes
 from bot.features.drafts.commands import COMMAND_SPECS
 from bot.features.drafts.draft_history import TRACE
 from bot.features.drafts.events import EVENTS
@@ -30,14 +30,24 @@ DRAFTS = Feature(
     folds=(*FOLDS, draft_runner.FOLD),
     tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, *SECTION_TABLES.values()),
     message_renderers=MESSAGE_RENDERERS,
-    receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT),
-    write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE),
+    receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
+    write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
     maintained_aspects=MAINTAINED_ASPECTS,
-    log_descriptions=(*LOG_DESCRIPTIONS, *draft_runner.LOG_DESCRIPTIONS, *proposal_editing.LOG_DESCRIPTIONS),
+    log_descriptions=(
+        *LOG_DESCRIPTIONS,
+        *draft_runner.LOG_DESCRIPTIONS,
+        *proposal_editing.LOG_DESCRIPTIONS,
+        *proposal_notes.LOG_DESCRIPTIONS,
+    ),
     item_explainers=(explain_drafts,),
     undo_handlers=REVERSALS,
     history_tracers=(TRACE,),
-    rules=(decide_draft_inbound, draft_runner.decide_cost_booking, proposal_editing.decide_submitted_edit),
+    rules=(
+        decide_draft_inbound,
+        draft_runner.decide_cost_booking,
+        proposal_editing.decide_submitted_edit,
+        proposal_notes.decide_due_note,
+    ),
     final_rules=(refresh_affected_sections, close_ended_proposals),
     decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS),
     workers=(

@@ -4,9 +4,15 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 from bot.errors import Outage
-from bot.features.drafts import proposal_check, stamps
+from bot.features.drafts import proposal_check, proposal_notes, stamps
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
-from bot.features.drafts.facts import SECTION_ASPECTS, DraftEditedByPerson, ProposalSeen, QuotationErased
+from bot.features.drafts.facts import (
+    SECTION_ASPECTS,
+    DraftEditedByPerson,
+    ProposalEditOverwritten,
+    ProposalSeen,
+    QuotationErased,
+)
 from bot.features.drafts.inbounds import CrewReported, DraftInbound, DraftJudged, DraftOutdated, SectionDue
 from bot.features.drafts.posted_proposals import (
     fetch_posted_comment_id,
@@ -27,7 +33,13 @@ from bot.features.drafts.table import (
 from bot.frozen import replace
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.detail import FeatureDetail
@@ -157,13 +169,8 @@ async def _gather_details(
         details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
         details += await _check_quotations(asking, asked.inbound.draft, asked.state)
-    match await _read_edited_draft(asking, asked.inbound, asked.state, asked.salt):
-        case Text() as edited_text:
-            return (*details, DraftEditedByPerson(edited_text.id)), (edited_text,)
-        case ProposalSeen() as flawed_proposal:
-            return (*details, flawed_proposal), ()
-        case None:
-            return tuple(details), ()
+    edit_details, edited_texts = await _read_edited_draft(asking, asked.inbound, asked.state, asked.salt)
+    return (*details, *edit_details), edited_texts
 
 
 async def _check_quotations(asking: GatherSources, draft_id: DraftId, state: State) -> tuple[QuotationErased, ...]:
@@ -224,6 +231,9 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
     texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
     contents = (await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
     comment = await _fetch_proposal_comment(asking, draft, state, asked.own)
+    if comment is not None:
+        times = proposal_notes.compute_comment_times(comment, draft_id, state)
+        comment = replace(comment, since=times.since, edited=times.edited)
     body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
@@ -233,18 +243,18 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
 
 async def _read_edited_draft(
     asking: GatherSources, inbound: Inbound, state: State, salt: Callable[[], bytes]
-) -> Text | ProposalSeen | None:
-    """Return the new text of a draft whose proposal a person has edited.
+) -> GatheredDetails:
+    """Return the details and the new text of a draft whose proposal a person has edited.
 
-    Return a ``ProposalSeen`` with the flaw if that text cannot be used, and None if the draft did not change.
+    Return a ``ProposalSeen`` with the flaw if that text cannot be used, and nothing if the draft did not change.
     """
     if not isinstance(inbound, CommentWritten) or not inbound.edited or inbound.source.sender.bot:
-        return None
+        return (), ()
     item = inbound.item.id
     comment = inbound.comment
     draft_id = find_draft_in_comment(item, comment.id, state)
     if comment.body is None or draft_id is None:
-        return None
+        return (), ()
     draft = OPEN_DRAFTS.of(state)[draft_id]
     lookup = await asking.read_texts(
         TextRequest(tuple(filter(None, (comment.body, draft.body))), (), build_grammar_settings())
@@ -252,15 +262,20 @@ async def _read_edited_draft(
     edited_text = proposal_check.extract_draft_text(lookup.contents.get(comment.body))
     old_text = lookup.contents.get(draft.body) if draft.body is not None else None
     if edited_text is None or proposal_check.is_same_text(edited_text, old_text):
-        return None
+        return (), ()
     current_comment = await _fetch_proposal_comment(asking, draft, state, inbound.source.installation)
-    if proposal_check.is_edit_superseded(comment, edited_text, current_comment):
-        return None
+    is_superseded = proposal_check.is_edit_superseded(comment, edited_text, current_comment)
+    if is_superseded and proposal_notes.find_pending_note(draft_id, state):
+        raise Outage("a note that may have overwritten the edit is not yet recorded as written")
+    if is_superseded and not proposal_notes.was_overwritten_by_note(comment.updated_at, current_comment, draft):
+        return (), ()
     flaw = proposal_check.find_text_flaw(edited_text)
     if flaw is not None:
-        return ProposalSeen(draft_id, flaw=flaw)
+        return (ProposalSeen(draft_id, flaw=flaw),), ()
     place = make_notes_place(draft_id, item) if draft.quotes else Place(item.repo, item.number)
-    return make_salted_text(edited_text, salt(), place)
+    text = make_salted_text(edited_text, salt(), place)
+    overwritten = (ProposalEditOverwritten(),) if is_superseded else ()
+    return (DraftEditedByPerson(text.id), *overwritten), (text,)
 
 
 async def _fetch_proposal_comment(

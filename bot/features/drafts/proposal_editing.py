@@ -1,7 +1,7 @@
 """Writes an edit that a person made on the dashboard into the proposal's comment.
 
 The comment is the proposal. So the draft gets the new text only once GitHub has it, and a comment that somebody
-has edited meanwhile is left alone.
+has edited meanwhile is left alone. The same write restores an edit on GitHub that a note of ecos has overwritten.
 """
 
 from collections.abc import Iterator
@@ -113,7 +113,7 @@ def _plan_edit(task: WriteTask, action: EditProposal, audience: Audience) -> Wri
     draft = OPEN_DRAFTS.of(audience.state).get(action.draft)
     old_text = audience.words(action.shown)
     new_text = audience.words(action.text)
-    if draft is None or draft.body != action.shown or old_text is None or new_text is None:
+    if draft is None or draft.body not in (action.shown, action.text) or old_text is None or new_text is None:
         return task
     if not all(audience.can_name_repo(cited.item.repo) for cited in draft.cites):
         return task

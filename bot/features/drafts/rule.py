@@ -16,6 +16,7 @@ from bot.features.drafts.facts import (
     DraftTextRecorded,
     MastersNoted,
     NotesQuoted,
+    ProposalEditOverwritten,
     ProposalSeen,
     SectionDeclined,
 )
@@ -41,6 +42,7 @@ from bot.features.drafts.messages import (
     NoFindings,
     WishNeedsModel,
 )
+from bot.features.drafts.proposal_editing import EditProposal
 from bot.features.drafts.session_quotes import list_sessions_awaiting_draft
 from bot.features.drafts.table import (
     OPEN_DRAFTS,
@@ -333,15 +335,18 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
         return decide_reply(item, MistakeNoted(flaws[0], suggestion=draft_id), situation)
     if redraft is None:
         return EMPTY_DECISION
-    cites = OPEN_DRAFTS.of(situation.known)[draft_id].cites
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
+    editor = Provenance(by.id, by.login, right)
     edited = DraftTextRecorded(
         draft_id,
         DraftAuthorKind.PERSON,
         redraft.text,
-        cites,
-        by=Provenance(by.id, by.login, right),
+        draft.cites,
+        by=editor,
         at=written.comment.updated_at,
     )
+    if draft.body is not None and ProposalEditOverwritten() in situation.observed.details:
+        return Decision((edited,), (EditProposal(item, draft_id, editor, draft.body, redraft.text),))
     return Decision((edited,))
 
 

@@ -5,7 +5,15 @@ from dataclasses import replace
 from enum import StrEnum
 
 from bot.crews.split.step_order import SplitRole
-from bot.features.drafts.facts import SECTION_ASPECTS, Cited, QuotedSession, SectionEnd, SectionEnded, StatusMark
+from bot.features.drafts.facts import (
+    SECTION_ASPECTS,
+    Cited,
+    ProposalNoted,
+    QuotedSession,
+    SectionEnd,
+    SectionEnded,
+    StatusMark,
+)
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.link import Provenance
@@ -66,6 +74,8 @@ class Draft:
     wish: Span | str = ""
     revises: DraftId | None = None
     agent: str = ""
+    note: ProposalNoted | None = None
+    """The last write of a note into the proposal."""
 
     @property
     def is_master_issue_update(self) -> bool:

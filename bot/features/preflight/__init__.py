@@ -1,1 +1,1 @@
-"""The preflight: what agents will work with, and what would stop their work or its merge. It writes nothing."""
+"""The preflight: what agents will work with, and what would stop their work or its merge."""

@@ -21,7 +21,7 @@ SHOWN_FOLDERS = 5
 
 
 def _render(macro: str, language: Language, **values: str) -> str:
-    # These texts never go to GitHub, whose escapes would garble paths and commands.
+    # GitHub's escapes would garble paths and commands. No sentence that has any goes there.
     verbatim = {name: Markdown(value) for name, value in values.items()}
     return str(getattr(TEXTS[language], macro)(**verbatim))
 
@@ -58,12 +58,18 @@ def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None
     return None
 
 
+def classify_base_test(test: BaseTest) -> str:
+    """Return the word by which a template chooses the sentence for ``test``. It is empty until there is a result."""
+    if test.outcome == "failed" and test.can_be_compared:
+        return "checks-nothing" if test.unchecked_commands else "old-failures"
+    return test.outcome or ""
+
+
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a default branch has ended, or that it has not."""
-    outcome: str = test.outcome or ""
+    outcome = classify_base_test(test)
     detail = test.detail
-    if outcome == "failed" and test.can_be_compared:
-        outcome = "checks-nothing" if test.unchecked_commands else "old-failures"
+    if outcome == "checks-nothing":
         detail = ", ".join(f"`{result.command}` ({result.ending})" for result in test.unchecked_commands)
     sentence = _render(
         "base_test",

@@ -81,6 +81,8 @@ class JobBoard:
         """Wakes the worker that calls :meth:`check`."""
         self.collect_live_facts: Callable[[], object] = lambda: None
         """Returns what the service of the runners knows beyond the log. Workers call ``get_live_facts`` for it."""
+        self.proposal_checker: object = None
+        """The service through which the preflight's worker has runners check their machines."""
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}
         self._term: Term | None = None

@@ -92,7 +92,7 @@ class PreflightService:
             searched = [] if plan else await self._list_searched_repositories(caller)
             repos = sorted({*list_work_repositories(caller, plan), *searched})
         profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
-        connected_names = self._find_connected_profiles(caller, plan, is_new_issue=bool(params.repository))
+        connected_names = self.find_connected_profiles(caller, plan, is_new_issue=bool(params.repository))
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
         expects_runner = plan or params.repository or profiles or self.editor
@@ -140,7 +140,7 @@ class PreflightService:
         repositories = caller.state.repositories.items()
         return [repo for repo, known in repositories if repo in caller.sees and str(known.snapshot.name) in names]
 
-    def _find_connected_profiles(self, caller: Caller, plan: IssueId | None, *, is_new_issue: bool) -> set[str]:
+    def find_connected_profiles(self, caller: Caller, plan: IssueId | None, *, is_new_issue: bool) -> set[str]:
         """Return the profiles of the connected runners, without those that were started for other work."""
         work = caller.build_work_model()
         profiles = set()
