@@ -15,6 +15,7 @@ from bot.features.split import (
     writes,
 )
 from bot.features.split.copying import complete_outline, complete_passages
+from bot.features.split.lost_proposals import rules as lost_proposals
 from bot.features.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.features.split.wishes import rules as wish_rules
 from bot.features.split.wishes import texts as wish_texts
@@ -36,7 +37,7 @@ SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
     folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
     tables=(facts.SPLITS, facts.SPLIT_ISSUES, PLAN_APPROVERS, FILED_LINES, FILED_PASSAGES, STORED_FILES, WISHES),
-    message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS),
+    message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS, lost_proposals.MESSAGE_RENDERER),
     log_descriptions=(
         *facts.LOG_DESCRIPTIONS,
         rules.LOG_DESCRIPTION,
@@ -54,10 +55,18 @@ SPLITTING = Feature(
         empty_plan.decide_closing,
         line_tracking.decide_lines_moved,
         recognition.link_found_part,
+        lost_proposals.decide_lost_proposal,
         wish_rules.decide_submitted_wish,
         wish_rules.decide_advanced_wish,
     ),
-    decision_inputs=(approval.NEEDS, rules.NEEDS, line_tracking.NEEDS, recognition.NEEDS, wish_rules.NEEDS),
+    decision_inputs=(
+        approval.NEEDS,
+        rules.NEEDS,
+        line_tracking.NEEDS,
+        recognition.NEEDS,
+        wish_rules.NEEDS,
+        lost_proposals.NEEDS,
+    ),
     workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder, WishWatcher),
     final_rules=(rules.list_split_actions,),
     extensions=(
