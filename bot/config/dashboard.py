@@ -125,3 +125,12 @@ def parse_public_url(name: str, text: str, *, sign_in: bool = True) -> str:
     if sign_in and parts.scheme == "http" and parts.hostname not in LOOPBACK_HOSTS:
         raise Misconfigured(f"{name} would send sign-ins unencrypted: give an address with https")
     return f"{parts.scheme}://{parts.netloc.lower()}"
+
+
+def describe_sign_in_limit(owner: str, *, personal: bool) -> str:
+    """Say who can sign in to the dashboard with a private App. ``owner`` is empty if the App's owner is not known."""
+    if not owner:
+        return "outside collaborators cannot sign in to the dashboard"
+    allowed = owner if personal else f"members of {owner}"
+    others = "collaborators" if personal else "outside collaborators"
+    return f"only {allowed} can sign in to the dashboard, and {others} cannot"

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Mapping
 
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.registration import RegisteredApp
-from bot.cli.new_app.manifest import describe_sign_in_limit
 from bot.config.dashboard import (
     LOOPBACK_HOSTS,
     OPEN_VARIABLE,
@@ -12,6 +11,7 @@ from bot.config.dashboard import (
     SIGN_IN_CALLBACK_PATH,
     URL_VARIABLE,
     AnonymousAccess,
+    describe_sign_in_limit,
     read_dashboard_settings,
 )
 from bot.config.variables import read_variables_with_defaults

@@ -10,7 +10,7 @@ from urllib.parse import quote, urlsplit
 import yaml
 
 from bot.cli.new_app.account import AccountKind
-from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, SUGGESTED_DASHBOARD_PORT
+from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, SUGGESTED_DASHBOARD_PORT, describe_sign_in_limit
 from bot.config.values import validate_http_url
 from bot.errors import Misconfigured
 from bot.github.app_permissions import MERGE_PERMISSIONS
@@ -111,15 +111,6 @@ class PlannedApp:
             "callback_urls": [self.dashboard + SIGN_IN_CALLBACK_PATH],
             "hook_attributes": {"url": self.hook or PLACEHOLDER_WEBHOOK_URL, "active": bool(self.hook)},
         }
-
-
-def describe_sign_in_limit(owner: str, *, personal: bool) -> str:
-    """Say who can sign in to the dashboard with a private App. ``owner`` is empty if the App's owner is not known."""
-    if not owner:
-        return "outside collaborators cannot sign in to the dashboard"
-    allowed = owner if personal else f"members of {owner}"
-    others = "collaborators" if personal else "outside collaborators"
-    return f"only {allowed} can sign in to the dashboard, and {others} cannot"
 
 
 def derive_api_url(address: str) -> str:
