@@ -3,6 +3,7 @@
 A comment names no commit, so the command applies only to commits that are older than the comment.
 """
 
+import re
 from collections.abc import Iterable
 
 from bot.api.comments import is_by_person
@@ -10,6 +11,9 @@ from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_reference
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
+from bot.commands.words import CommandWord
+from bot.errors import UserMistake
+from bot.features.merging.arguments import NamedRelease
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
@@ -23,6 +27,7 @@ from bot.features.merging.replies import (
     MergeRefusalReason,
     MergeRefused,
     MergeUnconfirmed,
+    ReleaseRefused,
     foresee_holds,
 )
 from bot.features.merging.rules import list_cancellations
@@ -71,6 +76,8 @@ CANCEL_OPTION = "cancel"
 DESPITE_CHECKS_OPTION = "despite-checks"
 DESPITE_CHECKS_OF_OPTION = "despite-checks-of"
 WAIT_FOR_PINS_OPTION = "wait-for-pins"
+RELEASE_OPTION = "release"
+_NAMED_RELEASE = re.compile(r"(?P<library>[\w@][\w./-]*)==?(?P<version>[\w.+-]*\w)", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +88,7 @@ class Merge(Command):
     cancel: bool = False
     despite_checks_of: tuple[ItemMention, ...] = ()
     wait_for_pins: bool = False
+    releases: tuple[NamedRelease, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,6 +115,8 @@ class MergeListed(FeatureDetail):
     held: tuple[HeldPull, ...] = ()
     has_unseen_warning: bool = False
     """Whether the thread lacked one of the list's warnings before the comment."""
+    has_wrong_release: bool = False
+    """Whether a ``--release`` of the comment fits no pin."""
 
 
 @kind("merge-cancellable")
@@ -120,7 +130,7 @@ class MergeCancellable(FeatureDetail):
 
 
 def _parse_merge_options(parser: ArgumentParser) -> Merge:
-    """Parse the arguments of ``/ecos merge``. ``--cancel`` stands alone, and only the option with an item may repeat.
+    """Parse the arguments of ``/ecos merge``. ``--cancel`` stands alone, and only options with a value may repeat.
 
     Any other word is a mistake, since "merge later" must not merge.
     """
@@ -132,10 +142,14 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
         if option == DESPITE_CHECKS_OF_OPTION and not (command.cancel or command.despite_checks):
             pull = parser.parse_item_after(word)
             command = replace(command, despite_checks_of=(*command.despite_checks_of, pull))
-        elif option == DESPITE_CHECKS_OPTION and command in (Merge(), Merge(wait_for_pins=True)):
+        elif option == DESPITE_CHECKS_OPTION and not (
+            command.cancel or command.despite_checks or command.despite_checks_of
+        ):
             command = replace(command, despite_checks=True)
         elif option == WAIT_FOR_PINS_OPTION and not (command.cancel or command.wait_for_pins):
             command = replace(command, wait_for_pins=True)
+        elif option == RELEASE_OPTION and not command.cancel:
+            command = replace(command, releases=(*command.releases, _parse_release(parser, word)))
         elif option == CANCEL_OPTION and command == Merge():
             command = Merge(cancel=True)
         else:
@@ -143,10 +157,21 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
     return command
 
 
+def _parse_release(parser: ArgumentParser, option: CommandWord) -> NamedRelease:
+    """Consume the ``LIBRARY=VERSION`` that must follow ``option``."""
+    value = parser.words[parser.at].text if parser.at < len(parser.words) else ""
+    if (match := _NAMED_RELEASE.fullmatch(value)) is None:
+        raise parser.build_error(MistakeKind.MISSING_ARGUMENT, option, "--release <library>=<version>")
+    parser.at += 1
+    return NamedRelease(match["library"], match["version"])
+
+
 def _format_options(command: Merge) -> tuple[str, ...]:
     if command.cancel:
         return (f"--{CANCEL_OPTION}",)
     words = [f"--{WAIT_FOR_PINS_OPTION}"] if command.wait_for_pins else []
+    for release in command.releases:
+        words += f"--{RELEASE_OPTION}", f"{release.library}={release.version}"
     if command.despite_checks:
         return (*words, f"--{DESPITE_CHECKS_OPTION}")
     for pull in command.despite_checks_of:
@@ -162,12 +187,14 @@ COMMAND_SPEC = CommandSpec(
     build=lambda _: Merge(),
     read=_parse_merge_options,
     words=_format_options,
-    usage="/ecos merge [--wait-for-pins] [--despite-checks|--despite-checks-of <item>|--cancel]",
+    usage="/ecos merge [--wait-for-pins] [--release <library>=<version>] "
+    "[--despite-checks|--despite-checks-of <item>|--cancel]",
     examples=(
         "/ecos merge",
         "/ecos merge --despite-checks",
         "/ecos merge --despite-checks-of acme/web#21",
         "/ecos merge --wait-for-pins",
+        "/ecos merge --release api=2.3.0",
         "/ecos merge --cancel",
     ),
     places=IN_THREADS,
@@ -238,7 +265,10 @@ async def _fetch_listing_for_comment(
     named = (name_lookup.look_up_mention(mention, audience.where, state) for mention in command.despite_checks_of)
     waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
     prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
-    pulls = listing.pin_pulls(state, wait_for_pins=command.wait_for_pins)
+    try:
+        pulls = listing.pin_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
+    except UserMistake:
+        return (MergeListed((), (), (), may_write, has_wrong_release=True),)
     shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
     caveats = (caveat for caveat in listing.caveats if audience.can_see_item(caveat.item))
     warnings = list_warning_keys(shown, caveats, state)
@@ -327,6 +357,8 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
         return CommandAnswer(MergeRefused(MergeRefusalReason.NO_NEW_COMMENT))
     if not listed.may_write:
         return CommandAnswer(MergeRefused(MergeRefusalReason.NO_RIGHT))
+    if listed.has_wrong_release:
+        return CommandAnswer(ReleaseRefused())
     if not listed.pulls:
         refusal = MergeRefusalReason.MERGED if listed.is_merged else MergeRefusalReason.NOTHING
         return CommandAnswer(MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats))

@@ -60,6 +60,13 @@ class MergeRefusalReason(StrEnum):
     NOT_LISTED = "not-listed"
 
 
+@kind("merge-release-refused")
+class ReleaseRefused(Message):
+    """The reply that ``--release`` names no version, or a library whose release no pin needs."""
+
+    failed: ClassVar[bool] = True
+
+
 @kind("merge-refused")
 class MergeRefused(Message):
     """The reply that says why ``/ecos merge`` was refused."""
@@ -306,6 +313,7 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
 
 MESSAGE_RENDERERS = (
     MessageRenderer(MergeRefused, _render_refusal),
+    MessageRenderer(ReleaseRefused, lambda _, audience: TEXTS[audience.language].release_refused()),
     MessageRenderer(MergeAccepted, _render_acceptance),
     MessageRenderer(MergeUnconfirmed, _render_unconfirmed),
     MessageRenderer(MergeFinished, _render_final_report),

@@ -134,7 +134,8 @@ def is_waiting(desk):
 )
 def test_comment_chooses_whether_to_wait_and_its_reply_shows_the_trial(options):
     desk = make_tried_plan()
-    desk.comment_and_settle("anna", desk.plan, f"/ecos merge {options}")
+    for _ in range(2):  # The first reply has a new warning.
+        desk.comment_and_settle("anna", desk.plan, f"/ecos merge {options}")
     thread = desk.read_thread()
     assert is_waiting(desk) == bool(options)
     assert ("will wait until you release" if options else "write `/ecos merge --wait-for-pins`") in thread
@@ -186,3 +187,18 @@ def test_pages_name_no_package_or_file_to_a_viewer_who_may_not_read_the_library(
     PULL_TESTS.put(desk.state, pull, PullTests((*PULL_TESTS.of(desk.state)[pull].results, moved)), 1)
     assert "Dockerfile" not in stranger.html(locate("merge", desk))
     assert "Dockerfile" in Visitor(desk, "anna", dashboard).html(locate("merge", desk))
+
+
+@pytest.mark.slow
+def test_comment_names_a_release_only_of_a_pinned_library():
+    desk = make_tried_plan()
+    for release in ("other=1.1.0", "shop-lib=--pre", ""):
+        desk.comment_and_settle("anna", desk.plan, f"/ecos merge --release {release}")
+    assert "`--release` needs a version" in desk.read_thread()
+    assert not MERGE_REQUESTS.of(desk.state)
+
+    for _ in range(2):  # The first reply has a new warning.
+        desk.comment_and_settle("anna", desk.plan, "/ecos merge --release shop-lib=v1.1.0")
+
+    (request,) = MERGE_REQUESTS.of(desk.state).values()
+    assert [pin.release for pinned in request.pulls for pin in pinned.pins] == ["1.1.0"]
