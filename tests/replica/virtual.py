@@ -93,7 +93,6 @@ class SimulationSettings:
     library: PaperLibrary = PaperLibrary()
     token: str | None = None
     """A user's token with which ecos acts in place of the App, or None."""
-    may_have_model: bool = False
     copied_upto: Index = Index(0)
 
 
@@ -278,7 +277,6 @@ class SimulatedProcess:
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
             ports = replace(ports, as_user=token is not None, attributed=attribution.attribute_webhook)
             ports = replace(ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto)
-            ports = replace(ports, may_have_model=harness.course.may_have_model)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.generate_salt, pacer, harness.course.limits)
             self.replica.recover()

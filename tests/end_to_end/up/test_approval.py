@@ -87,7 +87,7 @@ async def test_no_test_runs_once_the_runners_wrapper_is_gone_from_its_profile(la
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("options", "choice"), [((), None), (("--no-together",), False)])
+@pytest.mark.parametrize(("options", "choice"), [((), True), (("--no-together",), False)])
 async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, options, choice):
     world = laptop.box.world
     world.store = replace(world.store, token_scopes=("repo",))

@@ -27,7 +27,7 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
         assert (code, "Draw a chart" in proposal) == (0, True), proposal
         await up.says("has a proposal")
         await move_chart_to_app(laptop)
-        laptop.act(acts.Comment, "core", 1, "/ecos approve")
+        laptop.act(acts.Comment, "core", 1, "/ecos approve --no-together")
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
         review = f"/review/noor/core/{first.at.number}"

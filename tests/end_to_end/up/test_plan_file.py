@@ -40,7 +40,7 @@ async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_privat
         assert (code, "Afficher la courbe" in proposal) == (0, True), proposal
         await up.says("has a proposal")
         await asyncio.sleep(1)  # GitHub's times are whole seconds
-        laptop.act(acts.Comment, "core", 1, "/ecos approve")
+        laptop.act(acts.Comment, "core", 1, "/ecos approve --no-together")
 
         await up.says("opened noor/core#")
         assert "Enregistrer une récolte" in laptop.scripts.starts("noor/core#2")[-1].prompt

@@ -55,16 +55,17 @@ def test_repair_and_release_in_a_stopped_plan_point_to_that_plan():
     harness.join(harness.job())
     harness.comment_and_settle("anna", harness.plan, "/ecos stop")
     advice = f"ecos release 'gerivdb/{harness.plan}'"
+    comment = f"`/ecos release gerivdb/{harness.plan}`"
     waiting = harness.issues[1]
 
     harness.comment_and_settle("anna", harness.issue, "/ecos repair sort it")
-    assert advice in harness.list_reply_texts(harness.issue)[-1]
+    assert comment in harness.list_reply_texts(harness.issue)[-1]
     assert advice in harness.call("terminal", tools.Release(waiting))["message"]
     harness.comment_and_settle("anna", waiting, "/ecos stop")
     assert advice in harness.call("terminal", tools.Release(waiting))["message"]
     harness.comment_and_settle("anna", waiting, "/ecos stop")
     harness.comment_and_settle("anna", waiting, "/ecos release")
-    assert advice in harness.list_reply_texts(waiting)[-1]
+    assert comment in harness.list_reply_texts(waiting)[-1]
 
     harness.comment_and_settle("anna", harness.plan, "/ecos release")
     assert harness.job().needs_repair == ("repair-requested",)
