@@ -173,11 +173,12 @@ def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) 
     """Return the sentences that say what ecos does with a pull request before it merges it."""
     language = audience.language
     reader = PinReader(audience, language)
+    wait = explain_note(pinned.note, pinned.pull, audience, language) if pinned.note else None
     sentences = (
-        pinned.note and TEXTS[language].will_wait(words=explain_note(pinned.note, pinned.pull, audience, language)),
         announce_test(pinned.test_plan, audience, language) if with_test and not pinned.despite_checks else None,
         announce_pins(pinned, reader),
         announce_update(pinned, language),
+        TEXTS[language].will_wait(words=wait) if wait else None,
     )
     return Markdown(" ").join(filter(None, sentences)) + _render_findings(pinned, reader)
 
@@ -247,9 +248,14 @@ def render_merge_list(
 
 def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> str:
     """Return what is to be said of the tests of ``pulls``, if there are several and it is the same for each."""
-    tests = {announce_test(pinned.test_plan, audience, audience.language) for pinned in pulls}
-    is_common = len(pulls) > 1 and len(tests) == 1 and not any(pinned.despite_checks for pinned in pulls)
-    return str(tests.pop()) if is_common else ""
+    if len(pulls) < 2 or any(pinned.despite_checks for pinned in pulls):
+        return ""
+    plans = [pinned.test_plan for pinned in pulls]
+    tests = {announce_test(plan, audience, audience.language) for plan in plans}
+    if len(tests) == 1:
+        return str(tests.pop())
+    are_plain = all(plan.profile and not (plan.gap or plan.comes_late) for plan in plans)
+    return str(TEXTS[audience.language].tests_announced()) if are_plain else ""
 
 
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:

@@ -12,7 +12,7 @@ from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.pin_choice import digest_findings
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.github.changes import ChangedComment, ListEndpoint
-from bot.github.objects import Comment, to_actor, to_instant
+from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
 from bot.record.inbound import CommentWritten
 from bot.state.feature_tables.merges import PinnedPull
@@ -47,7 +47,7 @@ def read_warning_keys(body: str) -> set[str]:
     return {key for keys in _MARK.findall(_CODE_BLOCK.sub("", body)) for key in keys.split()}
 
 
-def was_readable_before(shown: Comment, request: CommentId, requested_at: Instant) -> bool:
+def was_readable_before(shown: ChangedComment, request: CommentId, requested_at: Instant) -> bool:
     """Return whether ``shown`` had its present text before the comment ``request``. GitHub's times are seconds."""
     changed_at = to_instant(shown.updated_at)
     is_unedited = shown.updated_at == shown.created_at

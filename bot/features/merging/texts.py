@@ -161,6 +161,9 @@ def explain_note(
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
         return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
+    pin_stage = find_pin_stage(pull, audience.state.head_commits.get(pull, ""), audience.state)
+    if note.cause is MergeCause.CHECKS_TO_RERUN and pin_stage is PinStage.UNMERGED:
+        return say.checks_await_pin(note=values)
     if note.cause is MergeCause.BRANCH_RED:
         landing = LANDINGS.of(audience.state).get(note.items[0])
         if landing is None or landing.findings.health is not BranchHealth.RED:

@@ -142,7 +142,8 @@ class PlanEvidence:
         if (review := self._plan_review) is None:
             return ""
         findings = render_remarks(word_findings(review.findings, self._language), self._language, MAX_SECTION_CHARS)
-        return f"{self._say.plan_review(words=review.words)}\n\n{findings}"
+        remedy = self._say.plan_remedy() if findings else ""
+        return f"{self._say.plan_review(words=review.words)}\n\n{findings}\n\n{remedy}"
 
     def _list_decisions(self) -> Iterator[str]:
         for work in self._works:

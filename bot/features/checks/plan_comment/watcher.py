@@ -71,8 +71,9 @@ class OutlookWatcher(FeatureWorker):
 
     def on_inbound(self, inbound: Inbound) -> None:
         state = self._context.state
-        is_comment = isinstance(inbound, CommentWritten | CommentDeleted)
-        if is_comment and state.app and inbound.source.sender.id != state.app.user and _may_have_agents(state):
+        if not (isinstance(inbound, CommentWritten | CommentDeleted) and _may_have_agents(state)):
+            return
+        if state.app and inbound.source.sender.id != state.app.user:
             self._commented.add(inbound.item.id)
             self._note_news()
 
