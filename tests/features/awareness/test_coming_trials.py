@@ -65,7 +65,7 @@ def test_plan_is_announced_once_its_trial_has_passed(harness):
 
 
 @pytest.mark.parametrize("cause", ["old runner", "lost runner", "fault of the job", "fault of the test"])
-def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_any_write(harness, cause):
+def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_other_writes(harness, cause):
     writes = [*harness.iter_app_writes()]
     job = take_job(harness, "merge_test" if cause == "old runner" else "pin_trial")
     if cause == "lost runner":
@@ -78,4 +78,4 @@ def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_any_writ
     assert is_announced(harness)
     assert read_stage(harness).condition == "review"
     assert UNTRIED in read_brief(harness)
-    assert [*harness.iter_app_writes()] == writes
+    assert [write for write in harness.iter_app_writes() if "**Your turn:**" not in write.content] == writes

@@ -52,7 +52,7 @@ def test_merge_without_a_runner_says_so_once_everywhere_until_a_runner_comes():
         assert "waits for the test of its merge, but no runner is connected" in words
     assert f"`/ecos merge --despite-checks-of gerivdb/{PULL}`" in comment
     assert "write in" in comment
-    assert comment.startswith("As of this comment, ")
+    assert comment.startswith("@gerivdb As of this comment, ")
     assert not list_wait_comments(harness, harness.plan), "the person has asked on the terminal"
     assert listed.waits_for_runner
     assert not harness.ask(List()).can_go_on

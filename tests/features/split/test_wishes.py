@@ -57,7 +57,7 @@ class WishHarness(JointHarness):
         self.answers += answers
         self.comment(by, self.plan, text)
         self.settle()
-        return self.list_reply_texts(self.plan)[-1]
+        return [reply for reply in self.list_reply_texts(self.plan) if "**Your turn:**" not in reply][-1]
 
     def wish(self, *answers, by="anna"):
         return self.tell(f"/ecos repair {WISH}", *answers, by=by)

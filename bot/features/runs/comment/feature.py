@@ -23,7 +23,7 @@ from bot.record.action import Action, Aspect, RefreshItemAspect
 from bot.record.clients import AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
-from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
@@ -46,11 +46,12 @@ _CALM_ENDINGS = (
 
 
 def _needs_comment(item: IssueId, state: State) -> bool:
-    """Return whether an attempt at ``item`` has failed, or the comment exists already."""
+    """Return whether an attempt or the repairs of ``item`` have failed, or the comment exists already."""
     run = AGENT_RUNS.of(state).get(item)
     attempts = run.attempts if run else ()
     has_failed = any(attempt.broke_off or attempt.ending not in _CALM_ENDINGS for attempt in attempts)
-    return has_failed or (item, RUN_COMMENT) in state.written_aspects
+    is_unrepaired = run is not None and run.need is InterventionReason.TURNS
+    return has_failed or is_unrepaired or (item, RUN_COMMENT) in state.written_aspects
 
 
 def render_run_comment(item: IssueId, audience: Audience) -> str | None:
