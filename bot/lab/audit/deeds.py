@@ -7,6 +7,7 @@ from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Comment, marker
 from bot.lab.audit.logbook import LoggedAction, Place, Receipt
 
+_CLOSING_KINDS = ("close", "close-merged", "close-unchanged", "close-dropped", "close-merged-plan", "close-empty-plan")
 _KEPT = {"links": "roll-up", "run": "run's comment"}
 """The comments that ecos keeps up to date, by their names in the log."""
 _MIRRORED = {"sub-issue": "part-of", "blocked-by": "depends-on"}
@@ -176,11 +177,12 @@ def _work(evidence: Evidence, findings: Findings) -> None:
         twin = first.setdefault(action, place) != place
         if action not in deeds or (twin and place not in journal.closed):
             findings.too_many(1, f"nobody decided to open {evidence.spell(place)}")
+    to_close = {deed.place for deed in deeds.values() if deed.kind in _CLOSING_KINDS}
     twins = journal.filed.keys() - first.values()
     for place in sorted(journal.closed - twins):
         filing = deeds.get(journal.filed.get(place, ""))
         undone = filing is not None and ("close-part", filing.place, filing.what) in decided
-        if ("close", place, "") not in decided and not undone:
+        if place not in to_close and not undone:
             findings.too_many(1, f"nobody decided to close {evidence.spell(place)}")
     for place, login in sorted(journal.assigned):
         if ("assign", place, login) not in decided:
