@@ -20,6 +20,7 @@ import structlog
 from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.lab.stories import (
     AUDITED_STORY,
+    GITHUB_STORIES,
     NIGHT_STORY,
     RUNNER_STORY,
     SHOWCASE_STORY,
@@ -47,6 +48,8 @@ from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.examples import showcase
+from bot.lab.from_github import story as from_github
+from bot.lab.from_github.servers import GROUP
 from bot.lab.runs import night, together
 from bot.lab.runs.lab import TOKEN, Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
@@ -56,6 +59,7 @@ from bot.system.signals import create_stop_event
 from bot.system.terminal import WINDOWS, format_command_line, shell_quote
 
 Result = TypeVar("Result")
+Script = Plan | night.Night | together.Together | from_github.FromGitHub
 
 DEFAULT_PORT = 8029
 EXIT_INTERRUPTED = 130
@@ -86,12 +90,12 @@ class DemoOptions:
     @property
     def has_team(self) -> bool:
         """Whether the story is the one in which a team of agents works through a plan."""
-        return self.story.resolve() == resolve_story_path(TEAM_STORY).resolve()
+        return self._plays(TEAM_STORY)
 
     @property
     def has_runner(self) -> bool:
         """Whether the story is one in which ``ecos run`` starts agents."""
-        return self.polls_by_default or self.story.resolve() == resolve_story_path(RUNNER_STORY).resolve()
+        return self.polls_by_default or self.is_github_story or self._plays(RUNNER_STORY)
 
     @property
     def polls_by_default(self) -> bool:
@@ -100,18 +104,27 @@ class DemoOptions:
 
     @property
     def is_together_story(self) -> bool:
-        return self.story.resolve() == resolve_story_path(TOGETHER_STORY).resolve()
+        return self._plays(TOGETHER_STORY)
 
     @property
     def is_night_story(self) -> bool:
-        return self.story.resolve() == resolve_story_path(NIGHT_STORY).resolve()
+        return self._plays(NIGHT_STORY)
+
+    @property
+    def is_github_story(self) -> bool:
+        return any(map(self._plays, GITHUB_STORIES))
+
+    def _plays(self, built_in_story: str) -> bool:
+        return self.story.resolve() == resolve_story_path(built_in_story).resolve()
 
 
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play the story, check the result, and exit.")
 @json_option("Print the result of the final check as one JSON object.")
 @click.option(
-    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `first` or a file."
+    "--story",
+    metavar="FILE",
+    help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `github`, `first` or a file.",
 )
 @click.option(
     "--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose, to see that the final check notices it."
@@ -147,13 +160,15 @@ def demo_command(**chosen: Any) -> int:
     If ECOS_LLM is set in the environment, that model makes the drafts.
     """
     is_fault_free = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
-    level = logging.WARNING if is_fault_free else logging.CRITICAL
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
-    logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
     is_plain_demo = is_fault_free and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
     story = resolve_story_path(chosen["story"] or (SHOWCASE_STORY if is_plain_demo else AUDITED_STORY))
     poll = chosen["poll"] and PollAs(chosen["poll"])
     options = DemoOptions(**(chosen | {"story": story, "poll": poll, "crews": _read_demo_crew_settings()}))
+    level = logging.WARNING if is_fault_free and not options.is_github_story else logging.CRITICAL
+    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
+    logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
+    if options.is_github_story:
+        _check_github_story_options(options, is_fault_free=is_fault_free)
     if options.has_team and options.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM_STORY}` differ in who does what: choose another story"
@@ -182,6 +197,16 @@ def demo_command(**chosen: Any) -> int:
             return runner.run(_play_and_audit(options))
     except UserMistake as mistake:
         raise build_story_error(options.story, mistake) from mistake
+
+
+def _check_github_story_options(options: DemoOptions, *, is_fault_free: bool) -> None:
+    if options.sabotage or options.poll or not is_fault_free:
+        raise click.UsageError(
+            f"`{options.story.stem}` always plays with webhooks and three replicas: "
+            "leave out --chaos, --sabotage, --replicas, --pbft and --poll."
+        )
+    if WINDOWS:
+        raise Misconfigured(f"the replicas of `{options.story.stem}` need Linux or macOS: play `together`, or use WSL")
 
 
 def _read_demo_crew_settings() -> CrewSettings | None:
@@ -271,7 +296,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
     story = read_story(options.story)
     started_at = time.monotonic()
     poll = options.poll or (PollAs.TOKEN if options.polls_by_default else None)
-    variant = Variant(dashboard=not options.once, poll=poll, crews=options.crews)
+    variant = GROUP if options.is_github_story else Variant(dashboard=not options.once, poll=poll, crews=options.crews)
     with _open_demo_folder(options.keep) as folder, ExitStack() as stack:
         async with run_lab(folder, story, variant, options.port) as lab:
             demo = lab.stage
@@ -280,14 +305,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
             if not options.once:
                 mark_ready = stack.enter_context(_announce_demo(options, folder, demo))
                 mark_ready()
-                if not options.is_night_story:
-                    page = page_of(demo.world.store, lab.issue(PLAN), demo.box.url)
-                    _print_to_stderr(f"Look at  {page}")
-                _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
-                logs_command = f"run logs {shell_quote('shop/db#2')}"
-                _print_to_stderr(
-                    f"Try      {format_command_line('run status')}\n         {format_command_line(logs_command)}"
-                )
+                _print_where_to_look(script, lab)
             failures = await _run_until_stopped(stop, script.play())
             if failures is None:
                 return EXIT_INTERRUPTED if options.once else 0
@@ -301,8 +319,22 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
     return 0 if report.holds else 1
 
 
-def _choose_script(options: DemoOptions, lab: Lab) -> tuple[Plan | night.Night | together.Together, str]:
+def _print_where_to_look(script: Script, lab: Lab) -> None:
+    demo = lab.stage
+    if isinstance(script, from_github.FromGitHub):
+        _print_to_stderr(f"Look at  {page_of(demo.world.store, lab.issue(script.plan), demo.box.url)}")
+        return
+    if not isinstance(script, night.Night):
+        _print_to_stderr(f"Look at  {page_of(demo.world.store, lab.issue(PLAN), demo.box.url)}")
+    _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
+    logs_command = f"run logs {shell_quote('shop/db#2')}"
+    _print_to_stderr(f"Try      {format_command_line('run status')}\n         {format_command_line(logs_command)}")
+
+
+def _choose_script(options: DemoOptions, lab: Lab) -> tuple[Script, str]:
     """Return the script that plays the chosen story, and an introduction that says which parts are scripted."""
+    if options.is_github_story:
+        return from_github.FromGitHub(lab, _print_to_stderr), from_github.SCRIPTED
     if options.is_night_story:
         return night.Night(lab, _print_to_stderr), night.SCRIPTED
     if options.is_together_story:

@@ -19,6 +19,8 @@ NIGHT_STORY = "night"
 """The story in whose repositories ``ecos run`` keeps working despite outages."""
 TOGETHER_STORY = "together"
 """The story after whose acts the plan's issues run together and are merged."""
+GITHUB_STORIES = ("github", "github-fr")
+"""The story whose people use only GitHub, in English and in French."""
 _BUILT_IN_STORIES_DIR = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
 
 

@@ -27,6 +27,7 @@ from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.claims.expiry import find_next_deadline
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.github.app_permissions import MERGE_PERMISSIONS
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
 from bot.lab.demo.clock import Clock
@@ -44,7 +45,6 @@ from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.model.records import Permissions
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story, StoryAct
@@ -63,8 +63,6 @@ STILL_S = 60.0
 PORTS_TRIED = 50
 LATE_LISTING = Duration(15_000)
 """The most by which a delivery is listed late under chaos. Up to three looks of the bot pass over it."""
-MERGE_PERMISSIONS: Permissions = {"contents": "write", "actions": "write", "workflows": "write"}
-"""What the owner of an App adds so that it can merge, and run workflows again."""
 
 
 Box = Callable[[int], AbstractAsyncContextManager[shell.Sandbox]]
@@ -203,6 +201,8 @@ class Variant:
     allowance: Limits | None = None
     crews: CrewSettings | None = None
     git: bool = False
+    planning_profile: str = ""
+    """The profile whose agent plans a split that a comment asks for."""
 
 
 @asynccontextmanager
@@ -233,6 +233,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
             port=0,
             policy=policy,
             crews=variant.crews or CrewSettings(find_crew_python()),
+            planning_profile=variant.planning_profile,
             research=build_sandbox_research_settings(box.url),
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None

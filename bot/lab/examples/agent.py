@@ -26,9 +26,15 @@ def answer_prompt(example: Example, prompt: str) -> None:
     heading = _read_section(prompt, "The issue").partition("\n")[0]
     issue = next((issue for issue in example["issues"] if issue["title"] in heading), None)
     if summary_file := re.search(r"^Write it to the file `(.+)`\. ", prompt, re.MULTILINE):
-        Path(summary_file[1]).write_text(_do_issue(issue, prompt), "utf-8")
+        summary = _do_issue(_find_remarked_issue(example, prompt) or issue, prompt)
+        Path(summary_file[1]).write_text(summary, "utf-8")
     elif answer_file := re.search(r"ecos-answer[-\w]*\.json", prompt):
-        answer = _review_work(issue, prompt) if prompt.startswith("# Review") else _propose_issues(example, prompt)
+        if prompt.startswith("# Review the plan"):
+            answer = _review_plan(example)
+        elif prompt.startswith("# Review"):
+            answer = _review_work(issue, prompt)
+        else:
+            answer = _propose_issues(example, prompt)
         Path(answer_file[0]).write_text(json.dumps(answer), "utf-8")
     else:
         _write_file("ecos-trial.txt", "ok")
@@ -70,6 +76,15 @@ def _answer_wish(prompt: str) -> dict[str, object]:
     return {"issues": [], "changed": [], "left_out": [], "concerned": concerned, "reply": reply}
 
 
+def _find_remarked_issue(example: Example, prompt: str) -> ExampleIssue | None:
+    """Return the issue whose mistake a remark points at. A repair of a whole pull request is headed by any issue."""
+    remarks = prompt.partition("\n## Reviews\n")[2].partition("\n## ")[0]
+    for issue in example["issues"]:
+        if "mistake" in issue and any(path in remarks and Path(path).exists() for path in issue["mistake"]["paths"]):
+            return issue
+    return None
+
+
 def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
     """Change the files for an issue or its repair, and return the summary."""
     if "\nCover only this repair" in prompt:
@@ -97,10 +112,19 @@ def _repair_work(issue: ExampleIssue | None, remarks: str) -> str:
     return _write_note(remarks)
 
 
+def _review_plan(example: Example) -> dict[str, object]:
+    """Return a review with the example's objections to the work that is there."""
+    findings = []
+    for issue in example["issues"]:
+        name, text = next(iter(issue["files"].items()))
+        path = f"{issue['repository']}/{name}"
+        if "objection" in issue and Path(path).exists():
+            findings.append({"problem": issue["objection"], "place": f"{path}:{len(text.splitlines())}"})
+    return {"findings": findings}
+
+
 def _review_work(issue: ExampleIssue | None, prompt: str) -> dict[str, object]:
     """Return a review without findings. It calls only the example's own criteria met."""
-    if prompt.startswith("# Review the plan"):
-        return {"findings": []}
     criteria = []
     for number, criterion in enumerate(_read_section(prompt, "The criteria").splitlines(), 1):
         result = {"status": "cannot-tell", "place": "", "reason": "A script cannot judge this."}

@@ -45,6 +45,8 @@ class ExampleIssue(TypedDict):
     """The texts that the agent writes, by path. The reviewer cites the last line of the first."""
     summary: str
     mistake: NotRequired[Mistake]
+    objection: NotRequired[str]
+    """What the review of the plan says against this work."""
 
 
 class Example(TypedDict):
@@ -58,11 +60,22 @@ class Example(TypedDict):
     pins: dict[str, str]
     """The library that a repository has as a submodule."""
     issues: list[ExampleIssue]
+    translations: NotRequired[dict[str, dict[str, str]]]
+    """Its texts in other languages, by language and English text."""
 
 
 def load_example(name: str) -> Example:
     example: Example = yaml.safe_load(Path(__file__).with_name(f"{name}.yml").read_bytes())
     return example
+
+
+def translate_example(example: Example, language: str) -> Example:
+    """Return ``example`` with each text in ``language``, if it has a translation."""
+    encoded = json.dumps(example | {"translations": {}})
+    for english, translated in example.get("translations", {}).get(language, {}).items():
+        encoded = encoded.replace(json.dumps(english), json.dumps(translated))
+    result: Example = json.loads(encoded)
+    return result
 
 
 def commit_first_code(example: Example, world: World, owner: str) -> None:

@@ -1,0 +1,1 @@
+"""The story ``github``: ecos runs on servers, and its people use only GitHub."""
