@@ -122,7 +122,7 @@ def _judge_planner(setup: RunnerSetup) -> DoctorFinding:
         remedy = "set ECOS_PLANNER on the server to the runner's agent, or to none, and restart ecos"
     elif setup.planner_obstacle is None:
         return report_ok("planner", setup.planner or "the language model")
-    elif setup.planner_obstacle is JobObstacle.NOT_GRANTED:
+    elif setup.planner_obstacle == JobObstacle.NOT_GRANTED:
         cause = f"the token of {setup.planner} may not plan"
         remedy = "replace it with `ecos token revoke NAME` and `ecos agent add NAME --jobs`"
     elif setup.is_starting or not setup.connected_agents:

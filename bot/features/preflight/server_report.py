@@ -2,7 +2,6 @@
 
 from bot.features.preflight.report import PreflightFinding
 from bot.frozen import dataclass
-from bot.state.feature_tables.job_waits import JobObstacle
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -18,8 +17,8 @@ class RunnerSetup:
     requires_label: bool
     planner: str
     """The bot's ``ECOS_PLANNER``."""
-    planner_obstacle: JobObstacle | None
-    """Why no connected runner would plan, if ``planner`` names an agent."""
+    planner_obstacle: str | None
+    """The ``JobObstacle`` that keeps each connected runner from planning, if ``planner`` names an agent."""
     may_have_model: bool
 
 
