@@ -6,54 +6,22 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.plans.review import show_review
-from bot.features.claims.tools.arguments import Ask, Context
+from bot.features.claims.tools.arguments import Ask
 from bot.features.merging.arguments import ListMerge
 from bot.features.runs.arguments import PushedWork
 from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.prompts.task import AttemptSituation, render_prompt
-from bot.state.feature_tables.claims import CLAIMS
 from tests.dashboard.visitor import Visitor, parse_form_fields
-from tests.features.claims.harness import build_grant
 from tests.features.merging.desk import build_store
-from tests.features.runs.joint_harness import API, JointHarness, get_short_item_name
+from tests.features.merging.talk_harness import TalkHarness
+from tests.features.runs.joint_harness import API
 from tests.features.runs.run_harness import POLICY, PROFILE
 from tests.replica.harness import parse_issue_name
 
 WORDS = "Weigh in <b>kilograms</b>, @rita."
 SEND = "/actions/send-comments"
-
-
-class TalkHarness(JointHarness):
-    @property
-    def review_path(self):
-        return f"/review/gerivdb/{self.plan.replace('#', '/')}"
-
-    def read_prompt(self, job):
-        item = self.get_item_id(get_short_item_name(job))
-        holder = CLAIMS.of(self.state)[item].holder
-        grant = replace(build_grant(PROFILE), only=item, instance=holder.instance)
-        context = self.run(self.request(grant, Context(job.item, 4_000)))
-        return render_prompt(AttemptSituation(job.item), context)
-
-    def start_agent(self):
-        self.settle()
-        job = self.job()
-        prompt = self.read_prompt(job)
-        self.beat(job)
-        return job, prompt
-
-    def do_issue(self):
-        job, prompt = self.start_agent()
-        self.join(job)
-        self.settle()
-        return prompt
-
-    def list_unanswered(self):
-        self.settle()
-        return [row.quote for row in self.ask(ListMerge(self.plan)).warnings if row.quote]
 
 
 def test_only_words_of_people_with_rights_are_shown_and_sent_by_such_a_person():

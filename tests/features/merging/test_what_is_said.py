@@ -16,7 +16,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness
 from tests.features.merging.joint_runs_harness import request_merge
 from tests.features.merging.pages_harness import locate
-from tests.features.merging.test_unanswered_comments import TalkHarness
+from tests.features.merging.talk_harness import TalkHarness
 from tests.features.runs.joint_harness import API, WEB, JointHarness
 from tests.replica.harness import parse_issue_name
 
