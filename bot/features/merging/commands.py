@@ -392,7 +392,8 @@ def _accept_request(
     # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.
     if not all(pinned.has_stopped for pinned in shown) or (earlier and earlier.waiting_pulls):
         if listed.has_unseen_warning:
-            return CommandAnswer(MergeUnconfirmed(shown, listed.left_out, listed.caveats, command != Merge()))
+            unconfirmed = MergeUnconfirmed(shown, listed.left_out, listed.caveats, command != Merge())
+            return CommandAnswer(unconfirmed, in_silence=True)  # Without this reply, no second comment would count.
         return CommandAnswer(accepted, (MergeRequested(item, request),))
     # Nothing can merge, so the reply is also the final report.
     endings = (MergeEnded(item, pinned.pull, pinned.stage, pinned.note) for pinned in shown)

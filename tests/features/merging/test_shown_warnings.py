@@ -76,3 +76,14 @@ def test_neither_a_hasty_second_comment_nor_a_copied_mark_confirms_a_warning(pol
     desk.comment_and_settle("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert len(desk.list_merged()) == 3
+
+
+@pytest.mark.slow
+def test_warning_can_be_confirmed_in_a_muted_thread():
+    desk = MergeHarness()
+    desk.create_issue("anna", "WAZAA", "One more part", f"Part of {desk.plan}")
+    desk.end_checks()
+    for command in ("/ecos mute", "/ecos merge", "/ecos merge"):
+        desk.comment_and_settle("anna", desk.plan, command)
+    desk.settle()
+    assert len(desk.list_merged()) == 3
