@@ -10,18 +10,18 @@ from bot.state.model import State
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Visibility
 from bot.work.pulls import list_issues_worked_on
-from bot.work.status import build_work_for_readers
+from bot.work.status import WorkModel, build_work_for_readers
 
 
-def find_login_to_mention(item: IssueId, state: State) -> str | None:
+def find_login_to_mention(item: IssueId, state: State, work: WorkModel | None = None) -> str | None:
     """Return the login of whoever started ``item`` or approved its plan. ``item`` may be a plan or a pull request.
 
     The result is None if nobody gave that work to agents. It is also None with a personal token, since GitHub
-    does not notify people of what is written in their name.
+    does not notify people of what is written in their name. Calls for many items share a ``work`` that sees all.
     """
     if state.app is None or state.app.as_user:
         return None
-    related = _list_related_items(item, state)
+    related = _list_related_items(item, work or build_work_for_readers(state, None))
     starters = [starter for other in related for starter in _list_starters(other, state)]
     if people := [starter for starter in starters if starter.id != OPERATOR and not starter.bot]:
         return people[0].login
@@ -42,9 +42,9 @@ def render_mention(item: IssueId, state: State) -> Markdown:
     return Markdown(f"@{login}" if login else "")
 
 
-def _list_related_items(item: IssueId, state: State) -> list[IssueId]:
+def _list_related_items(item: IssueId, work: WorkModel) -> list[IssueId]:
     """List ``item``, or its issues if it is a pull request, then their plans, nearest first, and then its parts."""
-    work = build_work_for_readers(state, None)
+    state = work.state
     related = sorted(list_issues_worked_on(item, state, with_inferred=False)) or [item]
     for part in related:
         related += sorted({*work.find_containing_items(part)} - {*related})

@@ -149,3 +149,16 @@ def test_turn_in_a_thread_names_a_terminal_only_for_the_operator():
         for cause in TurnCause:
             text = render_turn(Turn(issue, cause, profile=PROFILE), audience, language)
             assert "`ecos " not in text or operator in text
+
+
+def test_very_first_start_of_an_old_issue_tells_that_no_runner_is_there():
+    harness = RunHarness()
+    harness.wait(HOUR)
+    harness.crash_and_restart()
+    harness.settle()
+
+    harness.comment_and_settle("anna", harness.issue, "/ecos run")
+    harness.wait(3 * LASTING_AFTER)
+
+    (text,) = read_mentions(harness) + read_mentions(harness, harness.issue)
+    assert "no runner" in text

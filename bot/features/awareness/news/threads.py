@@ -40,6 +40,7 @@ def list_thread_events(threads: Mapping[IssueId, IssueId], audience: Audience, l
     """
     needs = collect_needs(list_need_signals(threads, audience), audience, live, threads)
     needs = [part for entry in needs for part in _split_stall_by_plan(entry, threads)]
+    needs = [part for entry in needs for part in _split_off_hidden_pulls(entry, audience.state)]
     return [
         replace(event, item=threads[event.item])
         for event in list_events(needs, audience)
@@ -68,7 +69,7 @@ def map_items_to_threads(work: WorkModel, live: LiveFacts) -> dict[IssueId, Issu
     runs = AGENT_RUNS.of(state)
     asked = find_asked_work(work, live.runners)
     merged = {issue for issue, run in runs.items() if run.pull in LANDINGS.of(state)}
-    given = [item for item in sorted(asked | merged) if find_login_to_mention(item, state)]
+    given = [item for item in sorted(asked | merged) if find_login_to_mention(item, state, work)]
     threads = {item: _find_thread(item, asked, work) for item in given}
     for issue in given:
         closing_pull = find_closing_pull(issue, state)
@@ -91,6 +92,15 @@ def _find_thread(item: IssueId, asked: set[IssueId], work: WorkModel) -> IssueId
         return item
     plans = asked & {*work.find_containing_items(item)}
     return min((plan for plan in plans if may_readers_know(work.state, item.repo, plan.repo)), default=item)
+
+
+def _split_off_hidden_pulls(entry: Entry, state: State) -> Iterator[Entry]:
+    """Give each pull request that its plan's thread can neither show nor merge a review of its own."""
+    plan = entry.item
+    shown = tuple(pull for pull in entry.pulls if plan and may_readers_know(state, pull.repo, plan.repo))
+    if shown or not entry.pulls:
+        yield frozen.replace(entry, pulls=shown)
+    yield from (Entry(entry.key, NeedKind.REVIEW, pull, entry.since) for pull in entry.pulls if pull not in shown)
 
 
 def _split_stall_by_plan(entry: Entry, threads: Mapping[IssueId, IssueId]) -> Iterator[Entry]:

@@ -51,7 +51,10 @@ class TurnAnnouncer(FeatureWorker):
         while True:
             state = _select_if_agents_were_asked(context.state)
             if state is None:
+                had_requests = bool(RUN_REQUESTS.of(context.state))
                 await changed.wait()
+                if not had_requests:  # What holds up the first request is news, however old its issue is.
+                    tracker.record.known_repos.update(issue.repo for issue in RUN_REQUESTS.of(context.state))
                 continue
             live = get_live_facts(context)
             if not context.is_upgrading:
