@@ -1,15 +1,19 @@
 """The roll-up of a plan for agents says whose turn it is, and becomes its review."""
 
 from dataclasses import replace
+from unittest.mock import AsyncMock
 
 import pytest
 
+from bot.errors import Outage
 from bot.features.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
+from bot.features.checks.plan_comment import watcher
 from bot.features.checks.plan_comment.opening import select_turns
 from bot.features.runs.turn import Turn, TurnCause
+from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.record.proof import ReviewFinding
-from bot.vocabulary import Language, RepoName, Visibility
+from bot.vocabulary import HOUR, Language, RepoName, Visibility
 from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.runs.joint_harness import WEB
@@ -132,3 +136,59 @@ def test_review_of_many_wordy_doubts_names_each_and_fits_into_a_comment(language
     review = harness.read_opening()
     assert all(work.title in review for work in works)
     assert len(review) < 20_000
+
+
+@pytest.mark.slow
+def test_proposal_is_a_turn_of_the_person_while_agents_work():
+    harness = ThreadHarness([CALM])
+    harness.job()
+    harness.act_and_settle(acts.EditIssue, "anna", harness.plan, None, "- [ ] Weigh the carp")
+    assert "/ecos approve" in harness.say("/ecos split")
+
+    opening = harness.read_opening()
+    assert opening.startswith("### Agents at work")
+    assert "**Your turn**" in opening
+    assert "`/ecos approve`" in opening
+
+
+@pytest.mark.slow
+def test_review_stays_as_it_is_while_its_comments_cannot_be_read_again(monkeypatch):
+    harness = ThreadHarness([CALM])
+    harness.finish_work()
+    harness.comment_and_settle("anna", harness.issue, "Weigh in kilograms.")
+    review = harness.read_opening()
+    assert "nobody has answered" in review
+
+    monkeypatch.setattr(watcher, "fetch_comment_report", AsyncMock(side_effect=Outage("GitHub answered 502")))
+    harness.wait(watcher.COMMENT_LIFETIME + 2 * watcher.IDLE_INTERVAL)
+
+    assert harness.read_opening() == review
+
+
+@pytest.mark.slow
+def test_running_merge_does_not_deny_a_turn_of_the_person():
+    harness = ThreadHarness([CALM, DOUBTFUL])
+    harness.do_next_issue()
+    harness.comment_and_settle("anna", harness.issues[1], "/ecos stop")
+    harness.comment("anna", harness.plan, "/ecos merge")
+    deadline = harness.now + HOUR
+    while not harness.read_opening().startswith("### Merging"):
+        assert harness.step()
+        assert harness.now < deadline
+
+    opening = harness.read_opening()
+    assert "**Your turn**" in opening
+    assert "Nothing needs you" not in opening
+
+
+@pytest.mark.slow
+def test_private_pull_request_of_a_public_plan_is_not_forgotten():
+    harness = ThreadHarness()
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", WEB), Visibility.PRIVATE))
+    harness.settle()
+    harness.finish_work()
+    harness.wait(10 * MINUTE)
+
+    (mention,) = harness.list_reply_texts(harness.issues[1])
+    assert "ready for your review" in mention
+    assert "The work that this thread shows is merged" in harness.say("/ecos merge")

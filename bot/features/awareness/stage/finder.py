@@ -67,14 +67,20 @@ class StageFinder:
         issues = self._list_issues(plan)
         if not is_open:
             return self._find_closed_position(plan, issues)
-        turns = self.list_turns(plan)
+        turns = self._list_turns(plan)
         if not self._is_given_to_agents(plan, issues, turns):
             return None
         unmerged = [turn for turn in turns if not self._is_merged(turn)]
         counts = self._count_issues(plan, issues, unmerged)
         return self._find_open_position(plan, unmerged, counts) if counts.total else None
 
-    def list_turns(self, plan: IssueId) -> list[Turn]:
+    def list_turns_with_proposal(self, plan: IssueId) -> list[Turn]:
+        """List the turns in ``plan``. The first is its own, if further issues await an approval."""
+        position = self._find_proposal_position(plan, StageCounts())
+        own = [Turn(plan, TurnCause.PROPOSAL)] if position and position.proposal else []
+        return [*own, *self._list_turns(plan)]
+
+    def _list_turns(self, plan: IssueId) -> list[Turn]:
         """List the turn at each open item of ``plan``."""
         return [*map(self._turns.find_turn, sorted(find_remaining_items(plan, self._work)))]
 

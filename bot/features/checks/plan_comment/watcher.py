@@ -151,7 +151,10 @@ class OutlookWatcher(FeatureWorker):
             caveats = tuple(list_comment_caveats(await fetch_comment_report(plan, audience, reads)))
             lifetime = COMMENT_LIFETIME
         except Outage:
-            caveats = (MergeCaveat(plan, CaveatKind.UNREAD_COMMENTS),)
+            # A review keeps what it shows, since a merge reads the comments again anyway.
+            shown = PLAN_OUTLOOKS.of(context.state).get(plan)
+            unread = (MergeCaveat(plan, CaveatKind.UNREAD_COMMENTS),)
+            caveats = shown.comment_caveats if shown and shown.has_review else unread
             lifetime = RUNNER_CHECK_INTERVAL
         self._readings[plan] = _CommentReading(threads, caveats, Instant(context.now + lifetime))
         return caveats
@@ -183,7 +186,7 @@ def _find_outlooks(
             outlooks[plan] = None
         # An upgrade edits no roll-up of a plan that was merged before it.
         elif plan in stored or STAGE_BY_CONDITION[position.condition] is not PlanStage.MERGED:
-            turns = select_turns(position, finder.list_turns(plan))
+            turns = select_turns(position, finder.list_turns_with_proposal(plan))
             # Soon after a start, the runners may just not have called yet.
             if not (live.is_starting and any(turn.cause is TurnCause.CATCHING_UP for turn in turns)):
                 outlooks[plan] = PlanOutlook(position, turns)
