@@ -131,15 +131,17 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
 
 
 @pytest.mark.guard
-def test_sentence_is_not_filed_again_while_ecos_has_not_read_its_issue(monkeypatch):
+@pytest.mark.parametrize("is_read", [True, False])
+def test_sentence_is_not_filed_again_although_no_webhook_has_brought_its_issue(monkeypatch, is_read):
     harness = AgentHarness()
     anna = Visitor(harness, "anna")
     form = preview(anna, text="fix the typo in WAZAA", no_plan="yes") | {"do": "start"}
     monkeypatch.setattr(harness, "receive", lambda *_, **__: None)
-    monkeypatch.setattr("bot.github.reader.read_item", lambda _: None)
+    if not is_read:  # as when GitHub's answer was lost, and somebody has edited the issue since
+        monkeypatch.setattr("bot.orchestrator.act.action_worker.build_opening_entry", lambda *_: None)
 
     for _ in range(2):
         anna.post(ROUTE, **form)
 
     (issue,) = RUN_REQUESTS.of(harness.state)
-    assert issue not in harness.state.items
+    assert (issue in harness.state.items) == is_read

@@ -109,6 +109,7 @@ def test_each_problem_has_its_own_sentence(language):
 def test_proposal_says_that_no_runner_is_there_until_one_has_tested_the_base():
     thread = Thread().split().wait(10_000)
     assert "No runner is connected" in thread.note
+    assert not thread.board.posted
 
     thread.run_remote_runner()
 

@@ -81,8 +81,11 @@ class PreflightService:
         self._checks.wake_runner = wake_runner
         self.base_tests.tell = self._searches.tell = tell
 
-    async def check_work(self, caller: Caller, params: PreflightRequest) -> Preflight:
-        """Make the quick checks, and start the slow ones."""
+    async def check_work(self, caller: Caller, params: PreflightRequest, *, leaves_job: bool = True) -> Preflight:
+        """Make the quick checks, and start the slow ones.
+
+        If no runner is there, ``leaves_job`` leaves the check of the machine to the next one that comes by.
+        """
         plan = caller.resolve_item(params.plan) if params.plan else None
         listing = await self._run_service.list_runs(caller, runs.List())
         state = caller.state
@@ -105,7 +108,11 @@ class PreflightService:
             profiles=tuple(agent.profile for agent in agents),
             are_connected=bool(connected),
         )
-        of_github, of_machine = await asyncio.gather(_check_github(caller, repos), self._ask_runner(caller, order))
+        if connected or self.editor or leaves_job:
+            of_github, of_machine = await asyncio.gather(_check_github(caller, repos), self._ask_runner(caller, order))
+        else:
+            of_github = await _check_github(caller, repos)
+            of_machine = Preflight()
         findings = (
             *_check_agents(connected, repos, caller),
             *of_github,

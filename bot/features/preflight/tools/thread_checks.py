@@ -33,7 +33,8 @@ class ThreadChecks:
 
     async def check_plan(self, plan: IssueId, *, test_bases: bool) -> Preflight:
         reader = await self._build_reader(plan)
-        return await self.service.check_work(reader, PreflightRequest(str(reader.format_item_name(plan)), test_bases))
+        request = PreflightRequest(str(reader.format_item_name(plan)), test_bases)
+        return await self.service.check_work(reader, request, leaves_job=False)
 
     def add_later_results(self, preflight: Preflight) -> Preflight:
         """Return ``preflight`` with the newest tests of its default branches. A result that has expired stays."""
