@@ -124,10 +124,10 @@ class MergeFinished(Message):
     pulls: tuple[PinnedPull, ...]
 
 
-def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
+def _render_titled_list(title: str, rows: Iterable[str], audience: Audience, *, in_full: bool = False) -> str:
     """Render ``rows`` as a bullet list below ``title``, or return "" if there are no rows."""
-    lines = truncate_list([f"- {row}" for row in rows], audience)
-    body = "\n".join(lines)
+    lines = [f"- {row}" for row in rows]
+    body = "\n".join(lines if in_full else truncate_list(lines, audience))
     return f"{title}\n\n{body}\n\n" if body else ""
 
 
@@ -149,7 +149,7 @@ def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_re
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     )
-    return _render_titled_list(say.unfinished(), rows, audience)
+    return _render_titled_list(say.unfinished(), rows, audience, in_full=in_review)
 
 
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
@@ -218,7 +218,10 @@ def foresee_holds(pulls: Iterable[PinnedPull], held: Iterable[HeldPull]) -> tupl
 def render_merge_list(
     title: str, merge: MergeAccepted | MergeUnconfirmed, audience: Audience, *, in_review: bool = False
 ) -> str:
-    """Render what a merge takes and leaves out, and its warnings. The text ends with a blank line."""
+    """Render what a merge takes and leaves out, and its warnings. The text ends with a blank line.
+
+    A review leaves out no warning, since a first ``/ecos merge`` goes ahead despite each that it marks as shown.
+    """
     say = TEXTS[audience.language]
     visible = [pinned for pinned in merge.pulls if audience.can_see_item(pinned.pull)]
     taken = [pinned for pinned in visible if not pinned.has_stopped]
@@ -236,9 +239,9 @@ def render_merge_list(
     stops = (_render_foreseen_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
     caveats = [caveat for caveat in merge.caveats if audience.can_see_item(caveat.item)]
     blocks = (
-        _render_titled_list(title, rows, audience),
+        _render_titled_list(title, rows, audience, in_full=in_review),
         common_test,
-        _render_titled_list(say.will_stop(), stops, audience),
+        _render_titled_list(say.will_stop(), stops, audience, in_full=in_review),
         _render_left_out_pulls(merge.left_out, audience),
         _render_caveats(caveats, audience, in_review=in_review),
         render_warning_mark(list_warning_keys(visible, caveats, audience.state)),

@@ -18,7 +18,7 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     """
     say = _TEXTS[language]
     if plan.untested:
-        return say.untested_announced(why=plan.untested.value)
+        return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
     if not plan.profile:
         return Markdown("")
     announce = say.late_test_announced if plan.comes_late else say.test_announced

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.features.merging.caveats import CaveatKind, CitedComment, MergeCaveat
+from bot.features.merging.replies import MergeAccepted, render_merge_list
 from bot.features.merging.shown_warnings import (
     list_warning_keys,
     read_warning_keys,
@@ -15,6 +16,7 @@ from bot.features.merging.shown_warnings import (
 )
 from bot.frozen import replace
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
 from bot.record.pins import PinTrial
 from bot.state.feature_tables.merges import PinnedPull
 from bot.text.disarm import quote_disarmed
@@ -38,6 +40,16 @@ def test_another_commit_comment_or_finding_is_another_warning():
     keys = [key for pulls, caveats in lists for key in list_warning_keys(pulls, caveats, build_state())]
     assert len(keys) == len(set(keys)) == len(lists)
     assert list_warning_keys([replace(PINNED, trial=PinTrial())], [], build_state()) == set()
+
+
+def test_review_shows_each_of_many_warnings_that_it_marks_as_shown():
+    state = build_state()
+    readers = Audience(state, lambda _: None, "", state.repositories[ISSUE.repo].snapshot, 0)
+    caveats = tuple(MergeCaveat(ISSUE, CaveatKind.UNANSWERED, CitedComment(n, "anna", ())) for n in range(1, 61))
+
+    listed = render_merge_list("", MergeAccepted((), (), caveats), readers, in_review=True)
+
+    assert listed.count("#issuecomment-") == len(read_warning_keys(listed)) == 60
 
 
 @pytest.mark.parametrize("quote", [format_code_block, quote_as_code, quote_disarmed])
