@@ -23,7 +23,7 @@ def without_blocks(text: str) -> str:
 def links(page: Path) -> list[str]:
     prose = re.sub(r"`[^`\n]*`", "", without_blocks(page.read_text("utf-8")))
     found = re.findall(r'(?:\]\(|src=")([^)"\s]+)', prose)
-    return [target for target in found if "://" not in target]
+    return [target for target in found if "://" not in target and not target.startswith("{{")]
 
 
 @cache

@@ -62,9 +62,12 @@ def test_edited_malformed_or_unauthorized_merge_command_requests_no_merge(write)
     assert not MERGE_REQUESTS.of(desk.state)
 
 
-@pytest.mark.parametrize("change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)])
+@pytest.mark.parametrize(
+    ("change", "brings_warning"),
+    [(lambda desk: desk.do(acts.Push, SECOND), False), (lambda desk: retarget(desk, SECOND), True)],
+)
 @pytest.mark.parametrize("after", [0, pytest.param(HOUR, marks=pytest.mark.long)])
-def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, after):
+def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, brings_warning, after):
     desk = MergeHarness(polls=True)
     desk.comment("anna", desk.plan, "/ecos merge")
     desk.now += after
@@ -72,6 +75,9 @@ def test_merge_comment_is_refused_after_a_later_push_or_base_change(change, afte
     desk.settle()
     assert not MERGE_REQUESTS.of(desk.state)
     assert "after your comment" in desk.read_thread()
+    if brings_warning:
+        desk.comment_and_settle("anna", desk.plan, "/ecos merge")
+        assert desk.list_merged() == []
     desk.comment("anna", desk.plan, "/ecos merge")
     desk.settle()
     assert desk.list_merged()[:2] == [FIRST, SECOND]

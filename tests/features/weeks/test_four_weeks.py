@@ -88,13 +88,16 @@ def has_run(weeks, deed):
 
 
 def check_answers(weeks, answers):
-    """Each command has one of 🚀 and 😕, and one reply or proposal. A claim or release that ran needs none.
+    """Each command has one of 🚀 and 😕, and one reply or proposal. A claim, release or approval that ran needs none.
 
     There are two windows. Until one of two copies stands back, both may answer. And a restore has a proposal made
-    anew that was posted after the backup and that nobody has judged.
+    anew that was posted after the backup and that nobody has judged, or says once that it is lost.
     """
     for deed in list_commands(weeks):
         faces, replies = (list_outcome_reactions(weeks.world.store, deed.comment), answers[deed.comment])
+        notices = [(at, text) for at, text in replies if "restored from a backup" in text]
+        assert len(notices) <= 1, notices
+        replies = [reply for reply in replies if reply not in notices] or notices
         if not faces and not replies and is_before_installation(weeks, deed):
             continue
         answered = find_answer_time(weeks, deed)
@@ -104,7 +107,7 @@ def check_answers(weeks, answers):
         has_two_writers = any(weeks.had_two_writers(at) for at in times)
         is_proposed_anew = deed.what == "split" and weeks.lost.overlaps(deed.at, answered)
         assert 1 <= len(faces) <= 1 + has_two_writers, told
-        least = 0 if deed.what in ("claim", "release") and has_run(weeks, deed) else 1
+        least = 0 if deed.what in ("claim", "release", "approve") and has_run(weeks, deed) else 1
         assert least <= len(replies) <= 1 + has_two_writers + is_proposed_anew, told
         if not has_two_writers:
             decided = max(list_decision_times(weeks, deed, replies))

@@ -59,6 +59,7 @@ MERGE_NOTE = {
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
     "is_foreseen": True,
+    "is_comment": True,
 }
 MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced", "others_mended")
 
