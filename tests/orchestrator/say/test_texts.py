@@ -61,7 +61,15 @@ MERGE_NOTE = {
     "is_foreseen": True,
     "is_comment": True,
 }
-MERGE_NOTE_PARTS = ("who_repairs", "branch_mended", "merge_anyway", "still_running", "gap_unannounced", "others_mended")
+MERGE_NOTE_PARTS = (
+    "checks_await_pin",
+    "who_repairs",
+    "branch_mended",
+    "merge_anyway",
+    "still_running",
+    "gap_unannounced",
+    "others_mended",
+)
 
 
 STRINGS = {
@@ -82,6 +90,7 @@ STRINGS = {
     "AttemptBegun.chain": "the names of profiles",
     "SplitApproved.agent": "the name of a profile, which the operator chose",
     "WishNoted.key": "a cause, with the id of a comment and an offset",
+    "TurnsTold.causes": "keys of events, which ecos builds",
     "AttemptCharged.profile": "that of a registered agent",
     "AttemptGivenBack.profile": "that of a registered agent",
     "ReadingBooked.profile": "that of a registered agent",
