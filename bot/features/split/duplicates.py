@@ -23,7 +23,8 @@ def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Aud
 
     Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
     repository. But manual steps such as releases recur. So a step is compared with no item outside the
-    plan, and with nothing if it is for an open line.
+    plan, and with nothing if it is for an open line. A line of a plan may have been done long ago, but a
+    sentence asks for work now, so an issue for no line repeats no closed item outside the plan.
     """
     state = audience.state
     repos = {checked.repo for checked in issues}
@@ -56,7 +57,8 @@ def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Aud
                 counts = counts and (are_same_words or not are_steps)
             else:
                 item = other
-                counts = other in work or (other.repo == checked.repo and not is_manual)
+                may_recur = is_manual or not (checked.issue.lines or audience.is_open(other))
+                counts = other in work or (other.repo == checked.repo and not may_recur)
             if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
                 yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
                 break

@@ -88,8 +88,6 @@ def render_proposal(
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
             return replace(rendered, engine=DraftAuthorKind.CREW)
-        if not brief.theory and all(problem.flaw is ProposalFlaw.DUPLICATE for problem in verified.problems):
-            return replace(rendered, engine=DraftAuthorKind.CREW)
         fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNANSWERED
     if brief.wish:  # only a model can meet it
         return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault)
@@ -170,7 +168,8 @@ class _ProposalRenderer:
         if verified.proposed_count > MAX_PROPOSED_ISSUES:
             raise refusal
         issues, problems = self._drop_issues_with_markup(verified)
-        if not issues and not any(entry.why for entry in verified.left_out):
+        only_repeats = not self._brief.theory and {problem.flaw for problem in problems} == {ProposalFlaw.DUPLICATE}
+        if not (issues or only_repeats or any(entry.why for entry in verified.left_out)):
             return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
         issues, written = self._complete_issues(issues, verified.left_out)
         if hold_reasons := [*self._list_reasons_to_hold_plan()]:

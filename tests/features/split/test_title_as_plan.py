@@ -6,8 +6,10 @@ import pytest
 
 from bot.crews.port import Finished
 from bot.crews.proposal import Passage, Proposal
+from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from tests.features.split.split_harness import FIRST, SplitHarness
+from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 pytestmark = pytest.mark.slow
@@ -48,3 +50,14 @@ def test_title_of_an_outsider_reaches_no_planner():
     _, _, texts = split_sentence_of("stranger")
 
     assert texts == []
+
+
+def test_sentence_is_told_which_open_issue_it_repeats_and_may_repeat_a_closed_one():
+    world, _, _ = split_sentence_of("anna")
+    earlier = world.create_issue("anna", "FLUENCE", FIRST.title, "")
+    plan = world.create_issue("anna", "WAZAA", SENTENCE, "")
+    assert "It repeats" in world.tell("/ecos split", where=plan)
+
+    world.act(acts.CloseIssue("anna", parse_issue_name(earlier)))
+
+    assert "[x] N1" in world.tell("/ecos split", where=plan)
