@@ -91,6 +91,24 @@ def test_roll_up_follows_a_plan_from_the_work_to_its_closing():
     assert harness.read_opening() == ""
 
 
+@pytest.mark.slow
+def test_roll_up_counts_the_merges_since_the_last_look_at_the_plan(monkeypatch):
+    log_if_changed = watcher.OutlookWatcher._log_if_changed
+
+    async def lag_behind(self, plan, outlook, audience):
+        if outlook and outlook.position.counts.done:
+            outlook = replace(outlook, position=PlanPosition(PlanCondition.MERGING, StageCounts(1), merge=plan))
+        await log_if_changed(self, plan, outlook, audience)
+
+    monkeypatch.setattr(watcher.OutlookWatcher, "_log_if_changed", lag_behind)
+    harness = ThreadHarness([CALM])
+    harness.finish_work()
+
+    harness.say("/ecos merge")
+
+    assert harness.read_opening().startswith("### Merged")
+
+
 def test_merge_waits_for_a_second_comment_if_the_roll_up_lacked_a_warning():
     harness = ThreadHarness([CALM])
     harness.finish_work()

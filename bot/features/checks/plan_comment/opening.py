@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.features.awareness.needs import describe_equal_turns
 from bot.features.awareness.stage.description import describe_position
+from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
 from bot.features.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanPosition, PlanStage
 from bot.features.awareness.stalls import CAUSES_OF_RUNNERS
@@ -14,6 +15,8 @@ from bot.features.merging.replies import MergeAccepted, foresee_holds, render_me
 from bot.features.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.merging.texts import describe_harm, describe_stage
 from bot.features.runs.turn import Mover, Turn, TurnCause
+from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import IssueId
@@ -46,7 +49,17 @@ def find_shown_outlook(plan: IssueId, audience: Audience) -> PlanOutlook | None:
     named = [outlook.position.merge, outlook.position.awaited, *(turn.item for turn in outlook.turns)]
     pulls = (turn.pull for turn in outlook.turns if turn.pull)
     is_shown = all(is_visible(item, audience) for item in named if item) and all(map(audience.can_see_item, pulls))
-    return outlook if is_shown else None
+    return _follow_merge(plan, outlook, audience) if is_shown else None
+
+
+def _follow_merge(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> PlanOutlook:
+    """Return ``outlook`` with the merges since it was stored, which the rest of the roll-up shows already."""
+    if outlook.position.condition is not PlanCondition.MERGING:
+        return outlook
+    position = StageFinder(audience, NO_LIVE_FACTS).find_position(plan)
+    if position and position.condition in (PlanCondition.MERGING, PlanCondition.MERGED):
+        return replace(outlook, position=position)
+    return outlook
 
 
 def render_stored_opening(plan: IssueId, audience: Audience) -> str:
