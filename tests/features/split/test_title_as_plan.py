@@ -54,10 +54,10 @@ def test_title_of_an_outsider_reaches_no_planner():
 
 def test_sentence_is_told_which_open_issue_it_repeats_and_may_repeat_a_closed_one():
     world, _, _ = split_sentence_of("anna")
-    earlier = world.create_issue("anna", "FLUENCE", FIRST.title, "")
+    earlier = parse_issue_name(world.create_issue("anna", "FLUENCE", FIRST.title, ""))
     plan = world.create_issue("anna", "WAZAA", SENTENCE, "")
     assert "It repeats" in world.tell("/ecos split", where=plan)
 
-    world.act(acts.CloseIssue("anna", parse_issue_name(earlier)))
+    world.act(acts.CloseIssue("anna", earlier.repo, earlier.number))
 
     assert "[x] N1" in world.tell("/ecos split", where=plan)
