@@ -1,0 +1,29 @@
+"""Tells which diffs are equal, so that a person reads each only once. Pure."""
+
+import re
+from collections.abc import Callable, Hashable, Iterable
+from hashlib import sha256
+from typing import TypeVar
+
+RowT = TypeVar("RowT")
+
+_LINE_NUMBERS = re.compile(r"^@@ -\d+(?:,\d+)? \+\d+(?:,\d+)? @@", re.MULTILINE)
+# A binary or empty file has no line with `---`. It keeps its ids, since nothing else stands for its content.
+_IDS_OF_TEXT_FILE = re.compile(r"^index [0-9a-f]+\.\.[0-9a-f]+(?=(?: \d+)?\n--- )", re.MULTILINE)
+
+
+def digest_diff(diff: str) -> str:
+    """Return the digest of the uncut output of ``git diff --full-index``.
+
+    It covers paths, modes, binary content, and the changed lines with those around them, but no line numbers.
+    """
+    comparable = _LINE_NUMBERS.sub("@@", _IDS_OF_TEXT_FILE.sub("index", diff))
+    return sha256(comparable.encode(errors="surrogatepass")).hexdigest()
+
+
+def group_equal(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
+    """Group the rows with equal keys, in the order of their first rows. A row with an empty key stays alone."""
+    groups: dict[Hashable, list[RowT]] = {}
+    for row in rows:
+        groups.setdefault(get_key(row) or object(), []).append(row)
+    return [*groups.values()]
