@@ -3,10 +3,11 @@
 from bot.features.plan_finder.facts import DESCRIPTIONS, FILE_LISTS, FOLD, record_plan_files
 from bot.features.plan_finder.worker import PlanFinder
 from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 
 PLAN_FINDER = Feature(
     folds=(FOLD,),
-    tables=(FILE_LISTS,),
+    tables=(FILE_LISTS, MANIFEST_SUMMARIES),
     log_descriptions=DESCRIPTIONS,
     rules=(record_plan_files,),
     workers=(PlanFinder,),

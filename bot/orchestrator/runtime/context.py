@@ -136,6 +136,8 @@ class WorkerContext:
         """Called to wake the writes that wait for ``freshness``."""
         self.check_readers: Callable[[Iterable[RepoId]], Awaitable[None]] | None = None
         """Brings the readers of repositories up to date before ecos writes there."""
+        self.catch_up_on_uses: Callable[[], Awaitable[None]] | None = None
+        """Waits briefly, in a coroutine of the scheduler, until the table of uses has the latest pushes."""
         self.on_clock_set_back: Callable[[], None] = lambda: None
         """Called when the clock was set back, so that all waits must restart."""
         self.termination: asyncio.Future[None] = asyncio.get_running_loop().create_future()
