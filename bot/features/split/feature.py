@@ -23,6 +23,7 @@ from bot.features.split.wishes.watcher import WishWatcher
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.plans import FILED_LINES
 from bot.state.feature_tables.wishes import WISHES
 
@@ -36,7 +37,16 @@ _PURPOSE = PurposeDefinition(
 SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
     folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
-    tables=(facts.SPLITS, facts.SPLIT_ISSUES, PLAN_APPROVERS, FILED_LINES, FILED_PASSAGES, STORED_FILES, WISHES),
+    tables=(
+        facts.SPLITS,
+        facts.SPLIT_ISSUES,
+        PLAN_APPROVERS,
+        FILED_LINES,
+        FILED_PASSAGES,
+        STORED_FILES,
+        WISHES,
+        BATCH_ISSUES,
+    ),
     message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS, lost_proposals.MESSAGE_RENDERER),
     log_descriptions=(
         *facts.LOG_DESCRIPTIONS,

@@ -1,0 +1,35 @@
+"""The table of batches. A *batch* is the issues that one entry of a proposal has given: one in each repository.
+
+``features/split`` writes it.
+"""
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import DraftId, IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class Batch:
+    """Names the entry ``key`` in the proposal ``draft`` for ``plan``."""
+
+    plan: IssueId
+    draft: DraftId
+    key: str
+
+
+BATCH_ISSUES = FeatureTable("batch-issues", IssueId, Batch)
+"""The batch of each issue that is in one."""
+
+
+def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | None:
+    """Return the report that ``issue`` of a batch needs no change, for which ecos closes it without a question."""
+    questions = QUESTIONS.of(state).get(issue)
+    run = AGENT_RUNS.of(state).get(issue)
+    if not (questions and run and run.attempts and issue in BATCH_ISSUES.of(state)):
+        return None
+    report = questions[-1]
+    is_last_word = report.answer is None and report.at >= run.attempts[-1].began
+    return report if report.unchanged_in and is_last_word else None
