@@ -45,7 +45,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
         return None  # Its pins hold the merge, and may bring another head.
-    outlook = _MergeOutlook(candidate, unmerged, send, base_commit)
+    outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             return (
@@ -75,10 +75,7 @@ def _judge_outcome(test: MergeTest) -> Hold | None:
 
 def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Hold | None:
     """Return the stop after a test with ``gap``, unless the list has ``announced`` all of that."""
-    if gap is None:
-        return None
-    # A list which warned that nothing may be compared covers any gap.
-    if announced and (announced.outcome or gap.keys <= announced.keys):
+    if gap is None or gap.is_covered_by(announced):
         return None
     named = announced.keys if announced else frozenset()
     unnamed = tuple(command for command in gap.commands if command.digest not in named)
@@ -137,12 +134,12 @@ def _is_lasting_pass(test: MergeTest, plan: MergeTestPlan) -> bool:
     return not are_commands_known or test.commands_digest == plan.commands_digest
 
 
-class _MergeOutlook:
-    """The files that the repositories will have after the merges of ``unmerged`` and of the candidate."""
+class FilesAfterMerges:
+    """The files that the repositories will have after the merges of ``pulls``, which include the candidate."""
 
-    def __init__(self, candidate: MergeCandidate, unmerged: Sequence[PinnedPull], send: Send, base_commit: str) -> None:
+    def __init__(self, candidate: MergeCandidate, pulls: Sequence[PinnedPull], send: Send, base_commit: str) -> None:
         self._pinned = candidate.pinned
-        self._pulls = (*unmerged, candidate.pinned)
+        self._pulls = pulls
         self._state = candidate.audience.state
         self._send = send
         self._tips = {candidate.pinned.pull.repo: base_commit} if base_commit else {}

@@ -65,17 +65,26 @@ def _has_vouched_for(profile: str, pull: IssueId, state: State) -> bool:
 
 def _is_offer_for(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
     """Return whether the runner of ``offer`` would get the test of ``pull``, which has had none."""
-    agent = find_agent_by_name(offer.profile, state)
     maker = get_repair_state(pull, state).maker
     # A runner's work stays with its profile, since nothing says which commands suit it.
-    if agent is None or (maker != offer.profile and maker in PROFILE_ACCOUNTS.of(state)):
+    if maker != offer.profile and maker in PROFILE_ACCOUNTS.of(state):
+        return False
+    return is_offer_for_job(offer, describe_test_job(pull, offer.profile, state), state, has_wrapper=False)
+
+
+def is_offer_for_job(offer: MergeTestOffer, job: Job, state: State, *, has_wrapper: bool) -> bool:
+    """Return whether the runner of ``offer`` would be allowed to take ``job``."""
+    agent = find_agent_by_name(offer.profile, state)
+    if agent is None:
         return False
     taker = replace(
         _imagine_taker(offer.profile, is_remote=offer.is_remote),
         works=frozenset(find_agent_repositories(agent, state)),
         takes_all_jobs=offer.takes_all_jobs,
+        kinds=frozenset([job.kind]),
+        has_wrapper=has_wrapper,
     )
-    return find_job_obstacle(describe_test_job(pull, offer.profile, state), taker) is None
+    return find_job_obstacle(job, taker) is None
 
 
 def _imagine_taker(profile: str, *, is_remote: bool) -> Taker:

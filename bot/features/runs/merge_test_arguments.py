@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item
+from bot.features.runs.arguments import SiblingRepository
 from bot.features.runs.pin_arguments import (
     MAX_SIBLINGS_PER_RESULT,
     CommandText,
@@ -83,3 +84,25 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
     trial: PinTrial | None = None
     tried_locks: LockPatches = LockPatches()
+
+
+class UserTestJob(PullJob, frozen=True, kw_only=True):
+    """The test of the default branch of ``user`` with what the merges of ``heads`` will give its ``libraries``."""
+
+    user: SiblingRepository
+    libraries: tuple[SiblingRepository, ...]
+    heads: tuple[PullHead, ...]
+    has_unmoved_pins: bool
+    """Whether one of the libraries still pins the old version of another, which must then stand in."""
+
+
+class ReportUserTest(Arguments, frozen=True, omit_defaults=True):
+    """Report the outcome of a ``UserTestJob``. With ``base-fails``, nothing could be compared."""
+
+    outcome: Literal["passed", "failed", "base-fails", "no-command"]
+    files: Annotated[tuple[ReportedFiles, ...], Meta(max_length=1_000)] = ()
+    """The files of the user and of each library, if they were tested."""
+    has_stand_ins: bool = False
+    unchecked_commands: UncheckedCommands = ()
+    new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
+    new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0

@@ -17,6 +17,7 @@ from bot.state.feature_tables.merge_tests import (
     MAX_TESTS_PER_PULL,
     MERGE_TEST_OFFERS,
     MERGE_TESTS,
+    USER_TESTS,
     MergeTest,
     MergeTestOutcome,
     list_finished_tests,
@@ -39,6 +40,22 @@ class MergeTestCalled(FeatureInbound):
 @kind("merge-tested")
 class MergeTested(Fact):
     """A runner has tried what the merge of the pull request ``item`` would give."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("user-test-called")
+class UserTestCalled(FeatureInbound):
+    """A runner reports the test of a library's user with the pull request ``item``."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("user-tested")
+class UserTested(Fact):
+    """A runner has tested a library's user with the pull request ``item``."""
 
     item: IssueId
     test: MergeTest
@@ -72,18 +89,26 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
             if test.outcome is MergeTestOutcome.FAILED and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
             return Decision((*facts, TerminalCommandAnswered(())))
+        case UserTestCalled(pull, test):
+            return Decision((UserTested(pull, test), TerminalCommandAnswered(())))
         case _:
             return EMPTY_DECISION
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
-    if isinstance(inbound, MergeTestCalled):
+    if isinstance(inbound, MergeTestCalled | UserTestCalled):
         yield make_item_key(inbound.item)
 
 
 def _store_test(branch: State, fact: MergeTested, index: Index, now: Instant) -> None:
     tests = (*list_finished_tests(fact.item, branch), replace(fact.test, entry=index))
     MERGE_TESTS.put(branch, fact.item, tests[-MAX_TESTS_PER_PULL:], index)
+
+
+def _store_user_test(branch: State, fact: UserTested, index: Index, now: Instant) -> None:
+    user = fact.test.files[0].repo
+    of_others = (test for test in USER_TESTS.of(branch).get(fact.item, ()) if test.files[0].repo != user)
+    USER_TESTS.put(branch, fact.item, (*of_others, replace(fact.test, entry=index)), index)
 
 
 def _store_offer(branch: State, fact: MergeTestOfferChanged, index: Index, now: Instant) -> None:
@@ -94,13 +119,20 @@ def _store_offer(branch: State, fact: MergeTestOfferChanged, index: Index, now: 
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (FactFold(MergeTested, _store_test), FactFold(MergeTestOfferChanged, _store_offer))
+FOLDS = (
+    FactFold(MergeTested, _store_test),
+    FactFold(UserTested, _store_user_test),
+    FactFold(MergeTestOfferChanged, _store_offer),
+)
 LOG_DESCRIPTIONS = (
     LogDescription(MergeTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
     LogDescription(
         MergeTested,
         lambda fact, log: f"the test of the merge of {log.format_item(fact.item)} has ended: {fact.test.outcome}",
     ),
+    # These two tell nothing of the user, which may be hidden from the readers of the pull request.
+    LogDescription(UserTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
+    LogDescription(UserTested, lambda fact, log: f"a test for the merge of {log.format_item(fact.item)} has ended"),
     LogDescription(MergeTestOfferCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"),
     LogDescription(
         MergeTestOfferChanged,

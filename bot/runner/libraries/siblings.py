@@ -76,7 +76,7 @@ class SiblingFetcher:
         copies = []
         try:
             for sibling in await self._select_siblings(issues):
-                copy = await self._fetch_copy(sibling, "" if only_merged else sibling.branch)
+                copy = await self.fetch_copy(sibling, "" if only_merged else sibling.branch)
                 if copy:
                     copies.append(copy)
         except (Outage, OSError) as error:
@@ -111,7 +111,8 @@ class SiblingFetcher:
                 by_name[name.casefold()] = sibling
         return list(by_name.values())
 
-    async def _fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Sibling | None:
+    async def fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Sibling | None:
+        """Fetch a repository that the bot has allowed, or return ``None`` if it is unreadable. Raises Outage."""
         name = RepoName(*sibling.repository.split("/"))
         try:
             remote = await self._parts.pulls.fetch_repository(name)

@@ -1,6 +1,6 @@
 """The tables of the tests that runners do right before a merge, and of the runners that offer them.
 
-``features/runs`` writes both.
+``features/runs`` writes them.
 """
 
 from enum import StrEnum
@@ -23,7 +23,7 @@ class MergeTestOutcome(StrEnum):
     FAILED = "failed"
     CONFLICT = "conflict"
     BASE_FAILS = "base-fails"
-    """The base fails too, and the runner is too old to compare the two."""
+    """The base fails too, and the runner is too old to compare the two. For a user, nothing could be compared."""
     NO_COMMAND = "no-command"
     FAULT = "fault"
     """The tests could not run, as when a program is missing. The runner tries again."""
@@ -50,6 +50,10 @@ class MergeTestGap:
     def keys(self) -> frozenset[str]:
         """What identifies each part of the gap."""
         return frozenset([self.outcome.value] if self.outcome else [command.digest for command in self.commands])
+
+    def is_covered_by(self, announced: "MergeTestGap | None") -> bool:
+        # A list which warned that nothing may be compared covers any gap.
+        return announced is not None and (announced.outcome is not None or self.keys <= announced.keys)
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,6 +110,8 @@ class MergeTest:
 
 MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
 """The last tests of the merge of each pull request, oldest first."""
+USER_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
+"""For a library's pull request, the last test of each user outside its merge. The user's files come first."""
 MERGE_TEST_OFFERS = FeatureTable("merge-test-offers", str, MergeTestOffer, whole=True)
 """The offer of each runner that waits for work, by ``profile/name``. One that has crashed is expected back."""
 
@@ -129,3 +135,13 @@ def has_fault_since(pull: IssueId, entry: Index, state: State) -> bool:
     return any(
         test.outcome is MergeTestOutcome.FAULT and test.entry > entry for test in list_merge_tests(pull, state)[-1:]
     )
+
+
+def list_tests_of_user(user: RepoId, state: State) -> list[MergeTest]:
+    """List the tests of the repository ``user`` with the pull requests of its libraries, newest first."""
+    tests = (test for row in USER_TESTS.of(state).values() for test in row if test.files[0].repo == user)
+    return sorted(tests, key=lambda test: test.entry, reverse=True)
+
+
+def find_last_user_test_entry(user: RepoId, state: State) -> Index:
+    return max((test.entry for test in list_tests_of_user(user, state)), default=Index(0))

@@ -123,6 +123,36 @@ class MergeTestOrder:
 
 
 @dataclass(frozen=True, slots=True)
+class OutsideUser:
+    """A repository that uses the library of a pull request, and that has none in the same merge."""
+
+    repo: RepoId
+    follows_branch: bool = False
+    """Whether it gets the change with the merge. Otherwise a pin keeps its version."""
+    tester: str = ""
+    """The profile that tests it before the merge, if one can."""
+    gap: MergeTestGap | None = None
+    """What its last test has not compared. A request covers a test with this gap."""
+    failed_at: Index = Index(0)
+    """The log entry of the test in which it has failed with this change. A request that has one goes ahead."""
+    failures: NamedFailures | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class UserTestOrder:
+    """The test of a user outside the merge, for which a library's pull request waits."""
+
+    user: RepoId
+    tester: str
+    libraries: tuple[RepoId, ...]
+    """The changed libraries that it gets, and those through which it gets them."""
+    heads: tuple[tuple[IssueId, str], ...]
+    """Their unmerged pull requests in order, each with its commit."""
+    after: Index
+    """The log entry of the user's last test. Any newer one ends the order."""
+
+
+@dataclass(frozen=True, slots=True)
 class MergeNote:
     """The reason for which a pull request waits or has stopped, with all that its message names."""
 
@@ -138,6 +168,9 @@ class MergeNote:
     """What the test has not compared, although the list did not name it."""
     failures: NamedFailures | None = None
     """What fails in the test, if its runner has named that."""
+    user_test: UserTestOrder | None = None
+    users: tuple[OutsideUser, ...] = ()
+    """The users outside the merge whose tests have stopped it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,6 +219,8 @@ class PinnedPull:
     """The trial of its pins that the requester was shown. The request covers these changes of packages."""
     awaits_pins: bool = False
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
+    outside_users: tuple[OutsideUser, ...] = ()
+    """Also those that are hidden from the requester."""
 
     @property
     def has_stopped(self) -> bool:

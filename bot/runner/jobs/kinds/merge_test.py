@@ -1,14 +1,11 @@
 """Tests what the merge of a pull request would give, and tries its pins. No agent takes part, and nothing is pushed."""
 
 import time
-from dataclasses import replace
 from functools import partial
 
 from bot.features.runs.merge_test_arguments import (
     MAX_NAMED_FAILURES,
     MergeTestJob,
-    PullHead,
-    ReportedFiles,
     ReportedOutcome,
     ReportMergeTest,
 )
@@ -17,15 +14,12 @@ from bot.record.pins import PinTrial
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
-from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
-from bot.runner.git.trial_merge import try_merge
 from bot.runner.git.work_folder import name_test_checkout
-from bot.runner.github.pulls import PullBranches
-from bot.runner.github.remote import RemoteRepository
+from bot.runner.jobs.head_merger import CommitsConflict, HeadMerger, JobOutdated
 from bot.runner.jobs.pull_head import use_pull_files
 from bot.runner.jobs.session import JobSession
-from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
+from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
@@ -44,14 +38,6 @@ _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
 }
 
 
-class _JobOutdated(Exception):
-    """A pull request of the job has ended or has another head. The bot will notice that too."""
-
-
-class _CommitsConflict(Exception):
-    """The commits of one repository cannot be merged."""
-
-
 async def run_job(session: JobSession) -> None:
     """Try the merge once, and report the outcome to the bot and the user. Raises Outage and OSError."""
     parts = session.parts
@@ -59,7 +45,7 @@ async def run_job(session: JobSession) -> None:
     async with use_pull_files(session, job):
         try:
             report = await _MergeTestRun(parts, job).run()
-        except _JobOutdated:
+        except JobOutdated:
             return
     if await session.report(report):
         is_green = report.outcome == "passed" and not report.has_old_failures
@@ -85,8 +71,7 @@ class _MergeTestRun:
         self._job = job
         files = parts.folder.get_issue_files(job.pull_request)
         self._tester = CommitTester(parts, files, files.log)
-        self._merged_files: list[ReportedFiles] = []
-        """The files of the job's own repository, and then those of each sibling that was fetched."""
+        self._merger = HeadMerger(parts, job.heads, files.log)
         self._has_stand_ins = False
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
@@ -97,7 +82,7 @@ class _MergeTestRun:
     async def run(self) -> ReportMergeTest:
         try:
             outcome = await self._merge_and_test()
-        except _CommitsConflict:
+        except CommitsConflict:
             outcome = "conflict"
         except TrialFailed as failure:
             self._trial = PinTrial(has_failed=True)
@@ -111,8 +96,8 @@ class _MergeTestRun:
             pull_request=self._job.pull_request,
             order=self._job.order,
             outcome=outcome,
-            files=self._merged_files[0],
-            siblings=tuple(self._merged_files[1:]),
+            files=self._merger.files[0],
+            siblings=tuple(self._merger.files[1:]),
             has_stand_ins=self._has_stand_ins,
             has_old_failures=self._accepted.has_old_failures,
             unchecked_commands=self._accepted.unchecked_commands,
@@ -126,7 +111,7 @@ class _MergeTestRun:
         parts = self._parts
         job = self._job
         base = await self._fetch_base()
-        commit = await self._merge_heads(base)
+        commit = await self._merger.merge_heads(base)
         if not parts.profile.test_commands_for(job.repository):
             return "no-command"
         with_stand_ins = len(job.heads) > 1 or job.has_unmoved_pins
@@ -139,7 +124,7 @@ class _MergeTestRun:
             job.repository,
             base.remote,
             commit,
-            [await self._add_unmerged_work(sibling) for sibling in siblings],
+            [await self._merger.add_unmerged_work(sibling) for sibling in siblings],
             with_stand_ins=with_stand_ins,
         )
         self._has_stand_ins = bool(surroundings.stand_ins)
@@ -171,55 +156,7 @@ class _MergeTestRun:
         job = self._job
         pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
         remote = await self._parts.pulls.fetch_repository(pull.repo)
-        branch = job.base or (await self._fetch_branches(pull, remote)).base
+        branch = job.base or (await self._merger.fetch_branches(pull, remote)).base
         check_branch_name(branch, pull)
         tip = await self._parts.workspaces.get_clone(remote).fetch_tip(remote, branch)
         return BaseCommit(job.repository, remote, branch, tip, job.issues)
-
-    async def _add_unmerged_work(self, sibling: Sibling) -> Sibling:
-        """Return ``sibling``, which has its default branch, with the job's pull requests merged in."""
-        remote = sibling.remote
-        base = BaseCommit(sibling.repository, remote, remote.default_branch, sibling.commit)
-        numbers = [head.number for head in self._list_heads(base)]
-        return replace(
-            sibling,
-            commit=await self._merge_heads(base),
-            is_unmerged=bool(numbers),
-            is_trial_merge=bool(numbers),
-            pull_numbers=tuple(sorted({*sibling.pull_numbers, *numbers})),
-        )
-
-    def _list_heads(self, base: BaseCommit) -> list[PullHead]:
-        return [head for head in self._job.heads if head.repository_id == base.remote.id]
-
-    async def _merge_heads(self, base: BaseCommit) -> str:
-        """Merge the job's pull requests of one repository into ``base``, note the files, and return the commit."""
-        heads = [await self._fetch_head(base, head) for head in self._list_heads(base)]
-        commits = (base.commit, *heads)
-        names = " + ".join(commit[:12] for commit in commits)
-        add_to_log(self._tester.log, f"=== {base.branch} of {base.repository}: {names}")
-        merged = await try_merge(self._parts.workspaces, base, heads)
-        if merged is None:
-            add_to_log(self._tester.log, "These commits have a conflict.")
-            self._merged_files.append(ReportedFiles(base.remote.id, commits))
-            raise _CommitsConflict
-        clone = self._parts.workspaces.get_clone(base.remote)
-        tree = await clone.git("rev-parse", f"{merged}^{{tree}}")
-        self._merged_files.append(ReportedFiles(base.remote.id, commits, tree.strip()))
-        return merged
-
-    async def _fetch_head(self, base: BaseCommit, head: PullHead) -> str:
-        """Fetch the commit of ``head`` from a branch of its own repository, and never from a fork."""
-        pull = IssueRef(RepoName(*base.repository.split("/")), head.number)
-        branches = await self._fetch_branches(pull, base.remote)
-        check_branch_name(branches.head, pull)
-        refs = await self._parts.workspaces.get_clone(base.remote).fetch(base.remote, branches.head)
-        if refs.get(ORIGIN_REF_PREFIX + branches.head) != head.commit:
-            raise _JobOutdated
-        return head.commit
-
-    async def _fetch_branches(self, pull: IssueRef, remote: RemoteRepository) -> PullBranches:
-        branches = await self._parts.pulls.find_open_branches(pull, remote)
-        if branches is None:
-            raise _JobOutdated
-        return branches

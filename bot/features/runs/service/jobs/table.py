@@ -8,6 +8,7 @@ from bot.features.runs.service.jobs.pin_trials import PinTrialJobs
 from bot.features.runs.service.jobs.pins import PinJobs
 from bot.features.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.features.runs.service.jobs.reverts import RevertJobs
+from bot.features.runs.service.jobs.user_tests import UserTestJobs
 from bot.features.runs.service.jobs.verdicts import VerdictJobs
 
 JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
@@ -15,6 +16,7 @@ JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
     RevertJobs,
     PinJobs,
     MergeTestJobs,
+    UserTestJobs,
     PinTrialJobs,
     PlanReviewJobs,
 )

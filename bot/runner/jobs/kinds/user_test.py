@@ -1,0 +1,112 @@
+"""Tests a repository that follows a library's branch with what a merge will put there. Nothing is pushed.
+
+The repository's own installer fetches the library, from a copy whose default branch has the merge.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.features.runs.arguments import SiblingRepository
+from bot.features.runs.merge_test_arguments import MAX_NAMED_FAILURES, ReportUserTest, UserTestJob
+from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
+from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.log import add_to_log
+from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
+from bot.runner.git.project_files import read_project_files
+from bot.runner.jobs.head_merger import CommitsConflict, HeadMerger, JobOutdated
+from bot.runner.jobs.pull_head import use_pull_files
+from bot.runner.jobs.session import JobSession
+from bot.runner.libraries.private import fetch_git_dependencies, serve_trial_merge
+from bot.runner.libraries.siblings import Sibling, SiblingFetcher
+from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.testing.baselines import run_suite_on_base
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.judging import CommitJudge
+
+_CHECKOUT_NAME = "user"
+_OUTCOME_TEXTS = {"passed": "has no new failure", "failed": "fails"}
+
+
+class _NotComparable(Exception):
+    """The user cannot be tested with the change. The message says why."""
+
+
+async def run_job(session: JobSession) -> None:
+    """Test the user once, and report the outcome to the bot and the operator. Raises Outage and OSError."""
+    parts = session.parts
+    job = session.read_order(UserTestJob)
+    files = parts.folder.get_issue_files(job.pull_request)
+    async with use_pull_files(session, job):
+        try:
+            report = await _test_user(job, CommitTester(parts, files, files.log))
+        except JobOutdated:
+            return
+        except (CannotStart, CommitsConflict, _NotComparable) as error:
+            add_to_log(files.log, f"{job.user.repository} is not checked. {error}")
+            report = ReportUserTest("base-fails")
+    if await session.report(report):
+        outcome = _OUTCOME_TEXTS.get(report.outcome, "is not checked")
+        if report.unchecked_commands:
+            outcome = f"is not checked by `{report.unchecked_commands[0]}`"
+        parts.report(RunnerEvent(event="notice", detail=f"With {job.pull_request}, {job.user.repository} {outcome}."))
+
+
+async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
+    parts = tester.parts
+    if not parts.profile.test_commands_for(job.user.repository):
+        return ReportUserTest("no-command")
+    fetcher = SiblingFetcher(parts, job.user.repository, is_quiet=True)
+    merger = HeadMerger(parts, job.heads, tester.log)
+
+    async def fetch_with_merges(repository: SiblingRepository) -> Sibling:
+        if (copy := await fetcher.fetch_copy(repository, "")) is None:
+            raise _NotComparable(f"The runner's token cannot read {repository.repository}.")
+        return await merger.add_unmerged_work(copy)
+
+    user = await fetch_with_merges(job.user)
+    libraries = [await fetch_with_merges(library) for library in job.libraries]
+    siblings = await fetcher.fetch((), only_merged=True)
+    surroundings = await _surround_with_libraries(parts, job, user, libraries, siblings)
+    base = BaseCommit(user.repository, user.remote, user.remote.default_branch, user.commit)
+    target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
+    judgement = await CommitJudge(tester, target, surroundings, is_merge=True).judge()
+    base_run = judgement.base_run
+    if judgement.run.set_up_failure:
+        base_run = await run_suite_on_base(parts, base, tester.log, with_tests=False)
+    if base_run and base_run.set_up_failure:
+        raise _NotComparable("Its set-up fails without the change too.")
+    failures = judgement.name_new_failures()
+    return ReportUserTest(
+        outcome="failed" if failures else "passed",
+        files=tuple(merger.files),
+        has_stand_ins=bool(surroundings.stand_ins),
+        unchecked_commands=() if failures else judgement.unchecked_commands,
+        new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in failures[:MAX_NAMED_FAILURES]),
+        new_failure_count=len(failures),
+    )
+
+
+async def _surround_with_libraries(
+    parts: RunnerParts, job: UserTestJob, user: Sibling, libraries: Sequence[Sibling], siblings: Sequence[Sibling]
+) -> Surroundings:
+    """Gather the surroundings in which ``user`` gets ``libraries``, beside its usual ``siblings``."""
+    # Without pull requests, none of the usual siblings stands in.
+    copies = {sibling.name: replace(sibling, pull_numbers=()) for sibling in siblings}
+    copies |= {library.name: library for library in libraries if job.has_unmoved_pins or library.name in copies}
+    surroundings = await gather_surroundings(
+        parts, user.repository, user.remote, user.commit, [*copies.values()], with_stand_ins=job.has_unmoved_pins
+    )
+    projects = [(copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (user, *libraries)]
+    dependencies = await fetch_git_dependencies(parts, user.repository, projects)
+    for library in libraries:
+        dependencies = await serve_trial_merge(parts, dependencies, library, as_default_branch=True)
+    surroundings = replace(surroundings, dependencies=dependencies)
+    reached = {copy.id for copy in surroundings.served_copies} | {
+        row.sibling.remote.id for row in surroundings.stand_ins
+    }
+    reached &= {library.remote.id for library in libraries}
+    # A test with the old library would pass, and prove nothing.
+    if any(head.repository_id not in reached for head in job.heads):
+        raise _NotComparable("ecos cannot give it the changed library: its manifests may use a former name.")
+    return surroundings
