@@ -127,6 +127,11 @@ class Replica:
         """Note that GitHub gives no token for ``installation``, which may therefore be suspended or gone."""
         self._context.on_token_refused(installation)
 
+    async def catch_up_on_uses(self) -> None:
+        """Wait a little for the manifests of recent pushes, if this replica reads them."""
+        if self._context.catch_up_on_uses:
+            await self._context.catch_up_on_uses()
+
     def build_recheck(self, send: SendCalls) -> DecisionVerifier:
         return DecisionVerifier(self._context, self._gather_dependencies, send)
 

@@ -90,7 +90,7 @@ class Brief:
     reads_code: bool = False
     """Whether the crew of a split may ask for files and for the plan's comments."""
     chosen_repositories: tuple[str, ...] = ()
-    """The repositories that a person chose for a typed plan."""
+    """The repositories that a person chose, with an option or with words such as "everywhere"."""
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:

@@ -9,6 +9,8 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 
+MAX_CHOSEN_REPOSITORIES = 200
+"""The most repositories that one split can be for."""
 PROPOSAL_EXPIRY = Duration(14 * DAY)
 """How long a proposal waits for an answer."""
 

@@ -141,9 +141,9 @@ def is_selected(selection: RepositorySelection | None, repository: RepositoryCan
     """
     if selection is None:
         return True
-    if any(_matches_pattern(pattern, repository.name) for pattern in selection.exclude):
+    if any(matches_pattern(pattern, repository.name) for pattern in selection.exclude):
         return False
-    matching = [pattern for pattern in selection.names if _matches_pattern(pattern, repository.name)]
+    matching = [pattern for pattern in selection.names if matches_pattern(pattern, repository.name)]
     if any("*" not in pattern and "?" not in pattern for pattern in matching):
         return True
     if (repository.fork and not selection.forks) or (repository.archived and not selection.archived):
@@ -158,7 +158,7 @@ def is_repository_excluded_by_name(selection: RepositorySelection | None, name: 
     return not is_selected(selection, RepositoryCandidate(name, topics=topics))
 
 
-def _matches_pattern(pattern: str, name: RepoName) -> bool:
+def matches_pattern(pattern: str, name: RepoName) -> bool:
     """Return whether a repository's name matches the glob ``pattern``. A pattern without an owner matches
     every owner.
     """

@@ -12,7 +12,7 @@ from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
 from bot.errors import UserMistake
-from bot.features.plan_files.arguments import split_repository_names
+from bot.features.split.choice.selectors import split_repository_names
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 
@@ -21,7 +21,9 @@ OPTIONS = (
         ["--repository", "repositories"],
         metavar="NAME",
         multiple=True,
-        help="A repository that SENTENCE is meant for; repeat it for several. For FILE, the repository that "
+        help='The repositories that SENTENCE or ITEM is meant for: a name, all, a pattern such as "shop-*", '
+        'topic:NAME, or users:LIBRARY. Repeat it for several, or write "all except docs". '
+        "For FILE, the repository that "
         "gets its master issue. A local file needs this option.",
     ),
     click.Option(["--yes"], is_flag=True, help="Write the master issue without asking."),
@@ -57,7 +59,9 @@ def run_split(
     if not words:
         return _ask_what_to_split("An argument is missing.")
     options = SplitOptions(split_repository_names(",".join(repositories)), agent.lower(), yes, not no_plan)
-    if no_plan:
+    is_one_word = len(words[0].split()) == 1
+    is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
+    if no_plan and not (is_item and repositories):
         _require_only_sentence(words, agent)
         return show_and_get_exit_code(split_sentence(environment, words, options), show_reply)
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
@@ -66,20 +70,22 @@ def run_split(
         from bot.cli.plans.planning_agent import check_planning_agent  # noqa: PLC0415 it takes long
 
         check_planning_agent(environment, options.agent)
-    is_one_word = len(words[0].split()) == 1
     if not is_one_word and (repositories or not _names_item(environment, words)):
         split = split_sentence if is_sentence_argument(words[0]) else split_file
     elif is_one_word and is_file_argument(words[0]):
         split = split_file
-    elif repositories:
+    elif repositories and not is_item:
         refuse_mistyped_name(words[0])
-        raise UserMistake("Nothing was written: --repository needs a file that exists, or a sentence in quotes")
+        raise UserMistake(
+            "Nothing was written: --repository needs an issue, a file that exists, or a sentence in quotes"
+        )
     elif not any(map(str.isdigit, "".join(words))) and not _names_item(environment, words):
         if len(words) == 1:
             refuse_mistyped_name(words[0])
         return _ask_what_to_split("This is no file and no issue, and a sentence needs quotes.")
     else:
-        return split_item(environment, (*words, *options.agent_words))
+        choice = ("--repository", ",".join(options.repositories)) if options.repositories else ()
+        return split_item(environment, (*words, *choice, *(["--no-plan"] if no_plan else []), *options.agent_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), show_reply)
 

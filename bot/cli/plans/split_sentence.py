@@ -19,14 +19,21 @@ from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
 from bot.errors import Misconfigured, UserMistake
-from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview, split_repository_names
+from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.plan_files.typed_text import clean_typed_text
 from bot.features.preflight.report import PreflightRequest
+from bot.features.split.choice.selectors import LeftOutReason, split_repository_names
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 
 _YES = ("y", "yes", "o", "oui")
 _NO = ("", "n", "no", "non")
+_LEFT_OUT_REASONS = {
+    LeftOutReason.ARCHIVED: "as archived",
+    LeftOutReason.FORK: "as forks",
+    LeftOutReason.NO_ISSUES: "as issues are turned off",
+    LeftOutReason.FAILING: "as GitHub keeps failing there",
+}
 
 
 def split_sentence(environment: Mapping[str, str], words: Sequence[str], options: SplitOptions) -> CommandReply:
@@ -82,7 +89,7 @@ def _agree_on_repositories(environment: Mapping[str, str], typed: TypedPlan, *, 
         if preview is None:
             if yes or not has_terminal():
                 raise UserMistake(
-                    f"Nothing was written: {answer.problem}. Name the repositories with --repository NAME"
+                    f"Nothing was written: {answer.problem}. Name the repositories with --repository NAME, or all"
                 )
             print_safe_text(f"Before anything is written: {answer.problem}.", err=True)
             names = _ask("Which repositories are meant?")
@@ -114,6 +121,10 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     """Yield sentences that say what ecos will write where, who can read it, and which work it will not cover."""
     home, *others = preview.repositories
     yield f"Repositories: {', '.join(preview.repositories)}"
+    for group in preview.left_out:
+        yield f"Left out, {_LEFT_OUT_REASONS[group.reason]}: {group.shown_names}"
+    if preview.without_users:
+        yield f"ecos knows no repository that uses {', '.join(preview.without_users)}. If one does, add it by name."
     if preview.is_plan:
         yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
     else:

@@ -18,12 +18,13 @@ from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.table import list_open_drafts
-from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview, split_repository_names
+from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview
 from bot.features.plan_files.master_issue import PlanFile
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.starting import start_without_plan
 from bot.features.plan_files.service.typed import prepare_typed_plan
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
+from bot.features.split.choice.selectors import split_repository_names
 from bot.features.split.names import can_file_issues
 from bot.github.writes.marker import hash_text
 from bot.record.draft import DraftPurpose
@@ -45,6 +46,12 @@ _REFUSAL_TEXTS = {
     FileRefusalReason.NO_REPOSITORY: message("Which repositories are meant? Name them below."),
     FileRefusalReason.UNKNOWN_REPOSITORY: message(
         "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
+    ),
+    FileRefusalReason.NO_MATCH: message(
+        "This matches no repository that can get an issue. Archived ones and forks are left out. Change it below:"
+    ),
+    FileRefusalReason.TOO_MANY_REPOSITORIES: message(
+        "A plan can have 200 repositories. Divide them by patterns or topics. Repositories that match:"
     ),
     FileRefusalReason.PRIVATE_NAME: message(
         "The issue would be public, and your text names a private repository. "
@@ -114,7 +121,7 @@ def _create_lock(parts: BotParts) -> asyncio.Lock:
 async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) -> str | FormPage:
     assert viewer.user is not None
     calls = request.parts.calls
-    file, preview = await prepare_typed_plan(calls, typed, viewer.sees)
+    file, preview = await prepare_typed_plan(calls, typed, viewer.sees, is_operator=viewer.operates)
     home = preview.repositories[0]
     if not (await viewer.role(file.target)).is_at_least(REQUIRED_PERMISSION):
         raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write rights", home)

@@ -1,6 +1,8 @@
 """Defines the ``/ecos`` commands about drafts and research, and parses and formats their arguments."""
 
 import re
+from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments, suggest_similar_word
@@ -103,62 +105,108 @@ class Split(Command):
     """Instructions on how the model should revise the open proposal, or make the first one."""
     agent: str = ""
     """The profile whose agent plans. Only the operator may name one."""
+    repositories: tuple[CommandText, ...] = ()
+    """The value of each ``--repository``."""
+    is_plan: bool = True
+    """False with ``--no-plan``."""
 
 
-def _drop_last_option(filling: ArgumentParser) -> None:
-    """Remove the last two words, an option and its value, so that they are no part of the wish."""
-    start = filling.line.start
-    text_before_option = filling.line.words[: filling.words[-2].start - start].rstrip()
-    filling.line = CommandText(text_before_option, start, start + len(text_before_option))
-    filling.words = filling.words[:-2]
+_SPLIT_OPTIONS = ("issue", "repository", "no-plan", "agent")
+_EXCEPT_WORDS = ("except", "sauf")
 
 
-def _parse_agent_option(filling: ArgumentParser) -> str:
-    """Take ``--agent PROFILE`` from the end of the line, and return the profile or an empty text."""
-    words = filling.words
-    if len(words) < 2 or not words[-2].option or words[-2].text.lower() != "agent":
-        return ""
-    profile = words[-1].text.lower()
-    if not AGENT_NAME_PATTERN.fullmatch(profile):
-        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, words[-2], "--agent <profile>")
-    _drop_last_option(filling)
-    return profile
+def _find_end_of_option(words: Sequence[CommandWord], start: int) -> int | None:
+    """Return the index after the option of a split at ``start`` and its value, or None if there is no such option."""
+    name = words[start].text.lower()
+    if not words[start].option or name not in _SPLIT_OPTIONS:
+        return None
+    end = start + 1
+    takes_word = name != "no-plan"
+    while takes_word and end < len(words) and not words[end].option:
+        end += 1
+        takes_word = name == "repository" and _does_list_go_on(words[end - 1 : end + 1])
+    return end
+
+
+def _does_list_go_on(pair: Sequence[CommandWord]) -> bool:
+    """Tell whether two words belong to one list, as in ``api, web`` or ``all except docs``."""
+    return (pair[0].text + pair[0].stop).endswith(",") or any(word.text.lower() in _EXCEPT_WORDS for word in pair)
+
+
+def _find_last_options(words: Sequence[CommandWord]) -> int:
+    """Return the index from which only options follow. Inside a wish, an option is a word like any other."""
+    first = len(words)
+    for start in reversed(range(len(words))):
+        has_value = start + 1 < first or words[start].text.lower() == "no-plan"
+        if has_value and _find_end_of_option(words, start) == first:
+            first = start
+    return first
+
+
+def _get_typed_text(filling: ArgumentParser, start: int, end: int) -> CommandText:
+    words = filling.line.words[start - filling.line.start : end - filling.line.start].rstrip()
+    return CommandText(words, start, start + len(words))
+
+
+def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
+    """Consume the options that come next, and return ``command`` with them."""
+    while filling.at < len(filling.words) and (end := _find_end_of_option(filling.words, filling.at)):
+        option, *values = filling.words[filling.at : end]
+        match option.text.lower():
+            case "issue":
+                filling.at += 1
+                filling.parse_named_argument(ArgumentSlot.ISSUE, option)
+                continue
+            case "no-plan":
+                command = replace(command, is_plan=False)
+            case "agent":
+                if not (values and AGENT_NAME_PATTERN.fullmatch(values[0].text.lower())):
+                    raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--agent <profile>")
+                command = replace(command, agent=values[0].text.lower())
+            case "repository":
+                if not (values and values[0].text):
+                    raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--repository <names>")
+                names = _get_typed_text(filling, values[0].start, values[-1].end)
+                command = replace(command, repositories=(*command.repositories, names))
+        filling.at = end
+    return command
 
 
 def _parse_split(filling: ArgumentParser) -> Split:
-    """Parse the arguments of ``/ecos split``: an optional item, and the instructions for the model.
-
-    The item stands first, or after an `--issue` at the end.
-    """
-    agent = _parse_agent_option(filling)
+    """Parse the arguments of ``/ecos split``: an optional item and an optional wish, with options around them."""
     words = filling.words
-    if len(words) > 2 and words[-2].option and words[-2].text.lower() == "issue":
-        filling.at = len(words) - 1
-        filling.parse_named_argument(ArgumentSlot.ISSUE, words[-2])
-        _drop_last_option(filling)
-        filling.at = 0
-    elif words and words[0].text.lower() == "issue":
+    last_options = _find_last_options(words)
+    command = _parse_split_options(filling, Split())
+    if filling.at == 0 and len(words) > 1 and words[0].text.lower() == "issue":
         filling.at = 1
-        if words[0].option:
-            filling.parse_named_argument(ArgumentSlot.ISSUE, words[0])
-        elif len(words) == 1 or not filling.try_parse_bare_issue():
+        if not filling.try_parse_bare_issue():
             filling.at = 0  # the first word of a wish
     filling.parse_optional_target()
+    command = _parse_split_options(filling, command)
+    wish = words[filling.at : last_options]
+    if len(wish) == 1 and "#" in wish[0].text:
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE, wish[0])
+    if wish and wish[0].option:
+        suggestion = suggest_similar_word(wish[0].text, _SPLIT_OPTIONS)
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, wish[0], suggestion)
+    if wish:
+        end = words[last_options].start if words[last_options:] else filling.line.end
+        filling.at = last_options
+        command = _parse_split_options(filling, replace(command, wish=_get_typed_text(filling, wish[0].start, end)))
     filled = filling.filled
-    rest = filling.words[filling.at :]
-    if (filled.issue and filled.target) or (len(rest) == 1 and "#" in rest[0].text):
-        kind = MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE
-        raise filling.build_error(kind, words[-1])
-    if rest and rest[0].option:
-        suggestion = suggest_similar_word(rest[0].text, ("issue",))
-        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, rest[0], suggestion)
-    return Split(filled.issue or filled.target, filling.consume_rest_of_line(), agent)
+    if filled.issue and filled.target:
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, words[-1])
+    if wish and not command.is_plan:  # Only a planner reads a wish.
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wish[0])
+    return replace(command, issue=filled.issue or filled.target)
 
 
 def _format_split_arguments(command: Split) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
+    repositories = (word for names in command.repositories for word in ("--repository", names.words))
+    no_plan = None if command.is_plan else "--no-plan"
     agent = ("--agent", command.agent) if command.agent else ()
-    return (*issue, *format_remark_argument(command.wish), *agent)
+    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *agent)
 
 
 SPLIT_SPEC = CommandSpec(
@@ -170,8 +218,13 @@ SPLIT_SPEC = CommandSpec(
     build=lambda _: Split(),
     read=_parse_split,
     words=_format_split_arguments,
-    usage="/ecos split [[--issue] <item>] [<wish>]",
-    examples=("/ecos split", "/ecos split --issue acme/api#29", "/ecos split merge N2 and N3"),
+    usage="/ecos split [[--issue] <item>] [--repository <names>] [--no-plan] [<wish>]",
+    examples=(
+        "/ecos split",
+        "/ecos split --issue acme/api#29",
+        "/ecos split merge N2 and N3",
+        "/ecos split --repository all --no-plan",
+    ),
 )
 
 

@@ -107,6 +107,10 @@ class DraftAsked(Fact):
     """The proposal that the wish is about. It stays open until this draft is proposed."""
     agent: str = ""
     """The profile that the operator chose as the planner of a split, or ``none``. It is empty for the usual planner."""
+    repositories: tuple[Span | str, ...] = ()
+    """The value of each ``--repository`` of a split."""
+    is_plan: bool = True
+    """False for a split with ``--no-plan``."""
 
 
 @kind("crew-answered")

@@ -74,6 +74,8 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
         wish=fact.wish,
         revises=fact.revises,
         agent=fact.agent,
+        repositories=fact.repositories,
+        is_plan=fact.is_plan,
     )
     OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 

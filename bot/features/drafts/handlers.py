@@ -97,6 +97,8 @@ def handle_docs(
     *,
     wish: Span | str = "",
     agent: str = "",
+    repositories: tuple[Span | str, ...] = (),
+    is_plan: bool = True,
 ) -> CommandAnswer:
     """Handle `/ecos docs`: request a draft, stop the updates of a section, or turn the ticking of boxes on or off."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
@@ -136,6 +138,7 @@ def handle_docs(
         open_ids = []  # Open bibliographies stay until the new one is known to differ.
     if wish and open_ids:
         agent = agent or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].agent
+        repositories = repositories or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].repositories
     revised_id = None
     if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
         revised_id = open_ids.pop()
@@ -152,6 +155,8 @@ def handle_docs(
         wish=wish,
         revises=revised_id,
         agent=agent,
+        repositories=repositories,
+        is_plan=is_plan,
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)

@@ -58,6 +58,8 @@ class CrewReported(CrewOutputInbound):
     """Whether a split found no work in a master issue that was opened only for it."""
     issue_count: int = 0
     """The number of issues of a split that is refused because one proposal cannot hold them."""
+    choice_problem: str = ""
+    """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
 
 
 @kind("draft-lapsed")

@@ -41,6 +41,8 @@ class DraftFailed(Message):
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
     issue_count: int = 0
     """The number of issues of a split that is refused because one proposal cannot hold them."""
+    choice_problem: str = ""
+    """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
 
 
 @kind("draft-settled")

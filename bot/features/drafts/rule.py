@@ -198,7 +198,13 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
         ended += Decision((WishNoted(item, wish.key, wish),))
         if not is_routed:  # The comment that says who gets it instead has the reason.
             return ended
-    failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose, issue_count=report.issue_count)
+    failed = DraftFailed(
+        draft_id,
+        fault=report.fault,
+        purpose=draft.purpose,
+        issue_count=report.issue_count,
+        choice_problem=report.choice_problem,
+    )
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)
     message = DraftSettled(item, draft_id, DraftEndReason.EMPTY, draft.purpose) if is_empty else failed

@@ -76,6 +76,8 @@ class Draft:
     agent: str = ""
     note: ProposalNoted | None = None
     """The last write of a note into the proposal."""
+    repositories: tuple[Span | str, ...] = ()
+    is_plan: bool = True
 
     @property
     def is_master_issue_update(self) -> bool:

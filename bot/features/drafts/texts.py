@@ -31,10 +31,10 @@ from bot.features.drafts.table import (
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
-from bot.record.draft import CrewFault, DraftPurpose
+from bot.record.draft import MAX_CHOSEN_REPOSITORIES, CrewFault, DraftPurpose
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import DraftId, IssueId, Language
+from bot.vocabulary import DraftId, IssueId, Language, Visibility
 from bot.work.joint import find_other_joint_plan, runs_together_by_default
 
 TEXTS = MessageTemplates(__file__)
@@ -195,6 +195,9 @@ def explain_crew_fault(fault: CrewFault) -> Markdown:
 
 def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
+    if message.choice_problem:
+        is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+        return texts.choice_refused(problem=message.choice_problem, most=MAX_CHOSEN_REPOSITORIES, is_public=is_public)
     reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)

@@ -3,6 +3,7 @@
 The terminal imports this module, so it imports nothing of the state.
 """
 
+from bot.features.split.choice.selectors import LeftOutRepositories
 from bot.frozen import dataclass
 
 
@@ -76,7 +77,7 @@ class TypedPlan:
 
     text: str
     repositories: tuple[str, ...] = ()
-    """The repositories that the person chose. They replace those that the text names."""
+    """The names, patterns and the like that the person chose. They replace what the text says."""
     checkout: str = ""
     """The repository of the terminal's folder, which is meant if no other is."""
     agent: str = ""
@@ -111,6 +112,9 @@ class TypedPlanPreview:
     """The repositories whose name is in the text, but was taken for a common word."""
     is_plan: bool = True
     """If not, an ordinary issue takes the place of the master issue."""
+    left_out: tuple[LeftOutRepositories, ...] = ()
+    without_users: tuple[str, ...] = ()
+    """The libraries whose users were asked for, and of which ecos knows none."""
 
     @property
     def terms(self) -> str:
@@ -132,8 +136,3 @@ class TypedPlanConfirmed:
 
     plan: TypedPlan
     preview: TypedPlanPreview
-
-
-def split_repository_names(names: str) -> tuple[str, ...]:
-    """Split the names that a person has typed with commas, semicolons or spaces between them."""
-    return tuple(names.replace(",", " ").replace(";", " ").split())

@@ -1,11 +1,20 @@
 """Chooses the repositories of a typed plan, and among them the one for its master issue. Pure."""
 
 from collections.abc import Collection, Sequence
-from difflib import get_close_matches
 
 from bot.features.plan_files.arguments import TypedPlan
-from bot.features.plan_files.master_issue import MAX_REPOSITORY_NAME_CHARS
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.split.choice.rule import (
+    ChoiceFacts,
+    ChoiceRefused,
+    ChoiceScope,
+    NoMatch,
+    RepositoryChoice,
+    TooManyMatches,
+    UnknownName,
+    choose_repositories,
+    read_selectors,
+)
 from bot.features.split.earlier_work.mentions import list_repositories_meant_by_items
 from bot.features.split.names import can_file_issues, may_file_for_plan
 from bot.features.split.repositories import find_named_repositories, find_repository_words
@@ -13,8 +22,13 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.plain import to_plain_line
 from bot.vocabulary import RepoId, Visibility
+
+_REFUSAL_REASONS = {
+    UnknownName: FileRefusalReason.UNKNOWN_REPOSITORY,
+    NoMatch: FileRefusalReason.NO_MATCH,
+    TooManyMatches: FileRefusalReason.TOO_MANY_REPOSITORIES,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,31 +43,44 @@ class Placement:
     """The repositories that the readers of the first may not know of, and whose name is a word of the text."""
     passed_over: tuple[RepoId, ...]
     """The repositories whose name is in the text, but was taken for a common word."""
+    choice: RepositoryChoice
 
 
-def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State) -> Placement:
-    """Place a plan in the repositories that were given, or else that it names, or else in that of the checkout.
-
-    Only the ``visible`` repositories exist for the person who typed it. Raises FileRefused.
-    """
+def build_typed_scope(typed: TypedPlan, visible: Collection[RepoId], state: State, *, is_operator: bool) -> ChoiceScope:
+    """Build the scope of a person for whom only the ``visible`` repositories exist."""
+    visible = [repo for repo in visible if repo in state.repositories]
     usable = [repo for repo in visible if can_file_issues(repo, state)]
     usable_by_name = _index_by_name(usable, state)
-    visible_by_name = _index_by_name(visible, state)
+    repo_by_name = _index_by_name(visible, state) | usable_by_name
+    return ChoiceScope(
+        state=state,
+        visible=visible,
+        resolve=lambda name: repo_by_name.get(name.casefold()),
+        own=usable[0] if len(usable) == 1 else usable_by_name.get(typed.checkout.casefold()),
+        is_operator=is_operator,
+    )
 
-    def resolve_visible(name: str) -> RepoId | None:
-        return visible_by_name.get(name.casefold())
 
-    named = find_named_repositories(typed.text, resolve_visible)
+def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -> Placement:
+    """Place a plan in the repositories that were given, or else that it asks for, or else in that of the checkout.
+
+    Raises FileRefused.
+    """
+    state = scope.state
+    usable = [repo for repo in scope.visible if can_file_issues(repo, state)]
+    named = find_named_repositories(typed.text, scope.resolve)
     words = f"{typed.text} {typed.text.replace('/', ' ')}"  # A path or an address shows a name too.
-    mentioned = {repo for _, repo in find_repository_words(words, resolve_visible)}
-    repos = [_require_repository(name, usable_by_name) for name in typed.repositories]
-    repos = repos or [repo for repo in named if repo in usable]
+    mentioned = {repo for _, repo in find_repository_words(words, scope.resolve)}
+    try:
+        choice = choose_repositories(read_selectors(typed.repositories, typed.text, scope), scope, facts)
+    except ChoiceRefused as refusal:
+        raise FileRefused("", _REFUSAL_REASONS[type(refusal)], str(refusal), refusal.subject) from refusal
+    repos = list(choice.repos)
     if not repos:
-        default = usable[0] if len(usable) == 1 else usable_by_name.get(typed.checkout.casefold())
-        if default is None or named:
+        if scope.own is None or named:
             raise _build_question("ecos cannot tell which repositories are meant")
-        repos = [default]
-    if not typed.repositories:
+        repos = [scope.own]
+    if not (typed.repositories or choice.is_expanded):
         readers = Audience(state, lambda _: None, "", state.repositories[_choose_home(repos, state)].snapshot)
         repos += (repo for repo in list_repositories_meant_by_items(typed.text, readers) if repo in usable)
     home = _choose_home(repos, state)
@@ -68,8 +95,10 @@ def place_typed_plan(typed: TypedPlan, visible: Collection[RepoId], state: State
             raise _build_question(problem)
     meant = tuple(dict.fromkeys((home, *repos)))
     without_issues = tuple(repo for repo in meant if not may_file_for_plan(repo, home, state))
-    passed_over = () if typed.repositories else sorted(mentioned.intersection(usable).difference(meant))
-    return Placement(meant, without_issues, tuple(exposed), tuple(passed_over))
+    passed_over = (
+        () if typed.repositories else sorted(mentioned.intersection(usable).difference(meant, choice.considered))
+    )
+    return Placement(meant, without_issues, tuple(exposed), tuple(passed_over), choice)
 
 
 def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:
@@ -92,22 +121,6 @@ def _index_by_name(repos: Collection[RepoId], state: State) -> dict[str, RepoId 
         for name in (str(full_name).casefold(), full_name.name.casefold()):
             repo_by_name[name] = None if name in repo_by_name else repo
     return repo_by_name
-
-
-def _require_repository(name: str, repo_by_name: dict[str, RepoId | None]) -> RepoId:
-    if (repo := repo_by_name.get(name.casefold())) is not None:
-        return repo
-    shown_name = to_plain_line(name, MAX_REPOSITORY_NAME_CHARS)
-    problem = "several repositories" if name.casefold() in repo_by_name else "no repository"
-    advice = "Write OWNER/NAME as on GitHub"
-    if name.casefold() not in repo_by_name and (similar := get_close_matches(shown_name.casefold(), repo_by_name, 1)):
-        advice = f'The nearest name is "{similar[0]}"'
-    raise FileRefused(
-        "",
-        FileRefusalReason.UNKNOWN_REPOSITORY,
-        f'ecos knows {problem} "{shown_name}" in which it can file issues. {advice}',
-        shown_name,
-    )
 
 
 def _build_question(problem: str) -> FileRefused:

@@ -20,6 +20,8 @@ class FileRefusalReason(Enum):
     NO_REPOSITORY = auto()
     UNKNOWN_REPOSITORY = auto()
     SEVERAL_REPOSITORIES = auto()
+    NO_MATCH = auto()
+    TOO_MANY_REPOSITORIES = auto()
     PRIVATE_NAME = auto()
     NEEDS_MODEL = auto()
     ISSUE_MOVED = auto()

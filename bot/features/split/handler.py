@@ -31,7 +31,15 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
     if command.agent and speaker.provenance.by != OPERATOR:
         return CommandAnswer(AgentNeedsTerminal())
     wish = locate_remark(command.wish, speaker)
-    return handle_docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish, agent=command.agent)
+    return handle_docs(
+        Docs(DraftPurpose.SPLIT, command.issue),
+        speaker,
+        situation,
+        wish=wish,
+        agent=command.agent,
+        repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
+        is_plan=command.is_plan,
+    )
 
 
 def _describe_split_subject(command: Split) -> CommandSubject:

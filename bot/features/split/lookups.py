@@ -38,7 +38,6 @@ from bot.features.split.earlier_work.reading import MAX_NAMED_CHARS, NamedItemRe
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
-from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
 from bot.features.split.verified import VerifiedProposal
 from bot.github import reader
@@ -51,6 +50,7 @@ from bot.orchestrator.say.item_terms import list_item_terms
 from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
+from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.text.entries import OutlineEntry
 from bot.text.escape import format_inline_code
@@ -167,12 +167,15 @@ class PlanSurroundings:
     """The items that may be the same work."""
     named_items: Mapping[IssueId, object]
     comments: Sequence[PlanComment]
+    uses: Mapping[tuple[RepoId, RepoId], tuple[str, str]]
+    """The names of each library and of a repository that uses it directly."""
 
     def describe(self, covered_repos: Container[RepoId]) -> dict[str, object]:
         """Return the data for the prompt of an agent that may know only of ``covered_repos``."""
         destinations = [row for repo, row in self.destinations.items() if repo in covered_repos]
         return {
             **_list_destinations(destinations),
+            **_group_users(names for repos, names in self.uses.items() if all(repo in covered_repos for repo in repos)),
             "skills": self.skills,
             "existing_items": [row for item, row in self.items.items() if item.repo in covered_repos],
             "named_items": [row for item, row in self.named_items.items() if item.repo in covered_repos],
@@ -183,6 +186,14 @@ class PlanSurroundings:
 def _list_destinations(rows: Sequence[tuple[str, str]]) -> dict[str, object]:
     listed = dict(rows[:MAX_LISTED_REPOSITORIES])
     return {"repositories": listed, **({"not_listed": len(rows) - len(listed)} if len(rows) > len(listed) else {})}
+
+
+def _group_users(uses: Iterable[tuple[str, str]]) -> dict[str, object]:
+    users_by_library = defaultdict[str, list[str]](list)
+    for library, user in uses:
+        users_by_library[library].append(user)
+    rows = {library: ", ".join(users) for library, users in users_by_library.items()}
+    return {"libraries_and_the_repositories_that_use_them": rows} if rows else {}
 
 
 class SplitLookups(TextTrustChecker):
@@ -286,10 +297,6 @@ class SplitLookups(TextTrustChecker):
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
         work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)
-        chosen = list_given_repositories(self._plan, audience)
-        self._shown_item_ids.update(IssueId(repo, 0) for repo in chosen)
-        names = tuple(str(self.state.repositories[repo].snapshot.name) for repo in chosen)
-        base_brief = replace(base_brief, chosen_repositories=names)
         base_brief = replace(base_brief, reads_code=self._reads_code)
         return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 
@@ -346,6 +353,7 @@ class SplitLookups(TextTrustChecker):
             items=await self._summarize_items(candidates, MAX_LISTED_NAMES + MAX_OPEN_ITEMS),
             named_items=await self._fetch_named_items(brief),
             comments=(await self._fetch_comments(MAX_DISCUSSION_CHARS)).comments,
+            uses=self._name_uses(),
         )
 
     async def mend_paths(self, proposal: Proposal, covered_repos: Container[RepoId] | None = None) -> Proposal:
@@ -487,7 +495,17 @@ class SplitLookups(TextTrustChecker):
     async def _describe_destinations(self, _: str) -> dict[str, object]:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
         rows = [*(await self._fetch_destinations()).values()]
-        return {**_list_destinations(rows), "skills": verify.list_roster_skills(self._build_audience())}
+        users = _group_users(self._name_uses().values())
+        return {**_list_destinations(rows), **users, "skills": verify.list_roster_skills(self._build_audience())}
+
+    def _name_uses(self) -> dict[tuple[RepoId, RepoId], tuple[str, str]]:
+        """Name each library with each of its users. A use is a line of the user's code, and is shown as that is."""
+        audience = self._build_audience()
+        return {
+            (use.library, use.user): (audience.render_repo_name(use.library), audience.render_repo_name(use.user))
+            for use in list_uses(audience.state)
+            if self._reads_code and audience.can_name_repo(use.library) and audience.may_read_code(use.user)
+        }
 
     async def _fetch_destinations(self) -> dict[RepoId, tuple[str, str]]:
         await self._fetch_repository_details()

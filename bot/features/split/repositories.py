@@ -7,15 +7,18 @@ a sentence says that work goes there, or where a plan uses it as a label.
 import re
 from collections.abc import Callable, Iterator
 from functools import partial
+from typing import TypeVar
 
+from bot.crews.brief import Brief
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.passages import footer
 from bot.orchestrator.say.audience import Audience
 from bot.text.lazy_pattern import compile_lazily
 from bot.vocabulary import IssueId, RepoId
 
-RepositoryResolver = Callable[[str], RepoId | None]
-"""Returns the repository that ``NAME`` or ``OWNER/NAME`` means, if there is one."""
+Repo = TypeVar("Repo")
+RepositoryResolver = Callable[[str], Repo | None]
+"""Returns the id or the full name of the repository that ``NAME`` or ``OWNER/NAME`` means, if there is one."""
 
 _CONTEXT_CHARS = 40
 _WORD = compile_lazily(r"\.?\w(?:[\w./-]*\w)?")
@@ -36,14 +39,19 @@ _LABEL = compile_lazily(
 """Matches a name, written as ``@``, that labels a line, a heading or a row."""
 
 
-def list_plan_repositories(plan: IssueId, text: str, audience: Audience) -> list[RepoId]:
-    """List the plan's own repository, and then those that it was given or else those that ``text`` names.
+def list_plan_repositories(brief: Brief, text: str, audience: Audience) -> list[RepoId]:
+    """List the plan's own repository, and then those that were chosen or else those that ``text`` names.
 
     ``text`` is the plan's whole text. The plan's readers may know of each, but perhaps not see its code.
     """
     resolve = partial(resolve_repository_name, audience=audience)
-    repos = list_given_repositories(plan, audience) or find_named_repositories(text, resolve)
-    return [*dict.fromkeys((plan.repo, *repos))]
+    repos = list_chosen_repositories(brief, audience) or find_named_repositories(text, resolve)
+    return [*dict.fromkeys((brief.target.repo, *repos))]
+
+
+def list_chosen_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
+    """List the repositories that were chosen for a split, as far as the plan's readers may still know of them."""
+    return [repo for name in brief.chosen_repositories if (repo := resolve_repository_name(name, audience))]
 
 
 def list_given_repositories(plan: IssueId, audience: Audience) -> list[RepoId]:
@@ -59,14 +67,14 @@ def read_given_names(description: str) -> list[str]:
     return _WORD.findall(lines[-1]) if lines else []
 
 
-def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[RepoId]:
+def find_named_repositories(text: str, resolve: RepositoryResolver[Repo]) -> list[Repo]:
     """List the repositories in which ``text`` asks for work, in the order of the text.
 
     In "support for docs in api", only ``api`` is one: "for" and "of" count only if no place is named.
     """
     text = re.sub(r"[`*\"«»“”@]", "", text)
-    places: list[RepoId] = []
-    owners: list[RepoId] = []
+    places: list[Repo] = []
+    owners: list[Repo] = []
     last_list = None
     last_end = 0
     for word, repo in find_repository_words(text, resolve):
@@ -90,7 +98,7 @@ def find_named_repositories(text: str, resolve: RepositoryResolver) -> list[Repo
     return [*dict.fromkeys(places or owners)]
 
 
-def find_repository_words(text: str, resolve: RepositoryResolver) -> Iterator[tuple[re.Match[str], RepoId]]:
+def find_repository_words(text: str, resolve: RepositoryResolver[Repo]) -> Iterator[tuple[re.Match[str], Repo]]:
     """Yield each word of ``text`` that is the name of a repository, whatever it means there."""
     repo_by_word = {word: resolve(word) for word in set(_WORD.findall(text))}
     for word in _WORD.finditer(text):

@@ -16,10 +16,13 @@ from bot.features.drafts.stamps import stamp_items
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.features.split.choice.rule import RepositoryChoice
+from bot.features.split.choice.thread import add_choice_remarks, choose_for_draft
 from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
 from bot.features.split.lookups import SplitLookups
 from bot.features.split.planner_choice import choose_planning_profile
+from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
 from bot.features.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
@@ -123,9 +126,11 @@ class SplitRunner(DraftRunner):
         )
         if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
             await lookups.restore_file_readings(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
-        if not draft.steps:
-            await self._log_planner_brief(draft_id, draft, lookups)
+        choice = None if draft.steps else await self._log_planner_brief(draft_id, draft, lookups)
         draft, brief = self._require_draft_and_brief(draft_id)
+        if choice is None:  # After a restart, the brief lacks what was left out.
+            chosen = list_chosen_repositories(brief, self._build_audience(item))
+            choice = replace(await choose_for_draft(draft_id, draft, brief, context), repos=tuple(chosen))
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
         if brief.text and profile:
@@ -147,6 +152,7 @@ class SplitRunner(DraftRunner):
         )
         # This raises if something was erased or hidden meanwhile.
         draft, _ = self._require_draft_and_brief(draft_id)
+        split = add_choice_remarks(split, choice, self._build_audience(item))
         # Only a model can meet a wish. One for a plan at work is not about the rest of that plan.
         if brief.wish is None or (verified is not None and not brief.issues_at_work):
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
@@ -173,8 +179,8 @@ class SplitRunner(DraftRunner):
         await context.wait_for_decision(cause)
         return self._get_unwritten_draft(draft_id) is not None
 
-    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> None:
-        """Build the planner's brief, and log it as the first step. Raises ``NoDraft`` if there is nothing to plan."""
+    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> RepositoryChoice:
+        """Build the planner's brief, log it as the first step, and return its repositories. Raises NoDraft."""
         context = self._context
         item = draft.item
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
@@ -182,12 +188,17 @@ class SplitRunner(DraftRunner):
         wish = find_wish_of_draft(item, draft_id, context.state)
         if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
             raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
+        choice = await choose_for_draft(draft_id, draft, brief, context)
+        names = tuple(str(context.state.repositories[repo].snapshot.name) for repo in choice.repos)
+        brief = replace(brief, chosen_repositories=names)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
         if wish:
             brief = await add_issues_at_work(brief, wish, lookups, self._build_audience(item))
         shown = {*(work.item for work in brief.work), *(issue.id for issue in brief.issues_at_work)}
+        shown.update(IssueId(repo, 0) for repo in choice.repos)
         stands = (*plan_stamp, *stamp_items(shown, item, context.state))
         await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(brief), stands)
+        return choice
 
     async def _log_verifier_step(
         self, draft_id: DraftId, draft: Draft, verified: VerifiedProposal | None, used_items: set[IssueId]

@@ -21,7 +21,7 @@ from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
-from bot.features.split.repositories import list_given_repositories, list_plan_repositories
+from bot.features.split.repositories import list_chosen_repositories, list_plan_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines
 from bot.features.split.texts import TEXTS
 from bot.features.split.verified import CheckedIssue, VerifiedProposal, drop_issue
@@ -267,11 +267,10 @@ class _ProposalRenderer:
         """List the repositories that were chosen for the plan, or else the others that a plan of one issue names."""
         if self._brief.issues_at_work:
             return []
-        plan = self._brief.target
-        given = list_given_repositories(plan, self._audience)
+        given = list_chosen_repositories(self._brief, self._audience)
         if given or len(issues) != 1:
             return given
-        return list_plan_repositories(plan, self._coverage.whole.text, self._audience)[1:]
+        return list_plan_repositories(self._brief, self._coverage.whole.text, self._audience)[1:]
 
     def _list_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> list[RepoId]:
         """List the repositories that the plan is meant for, but that neither have nor get work."""

@@ -153,6 +153,11 @@ class FreshnessTracker:
         others_note = f" and {len(visible_stale) - 1} more" if visible_stale[1:] else ""
         return StalenessSummary(f"ecos has not caught up with {name} ({reasons[first]}){others_note}.", is_lasting)
 
+    def is_unreadable(self, repo: RepoId) -> bool:
+        """Return whether the import of ``repo`` fails, or its polls have failed for long, while GitHub is up."""
+        has_failed_import = self._is_waiting_for_import(repo) and self._find_import_failure(repo) is not None
+        return (has_failed_import and not self._context.contact.is_offline) or self._is_failing_persistently(repo)
+
     def find_end_of_hold(self) -> Instant | None:
         """Return the latest time until which roll-ups, labels and checks wait for polling, or None if they
         need not wait.

@@ -7,7 +7,8 @@ import pytest
 from bot.crews.proposal import LookupKind, LookupQuestion
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.plan_files.arguments import TypedPlan
-from bot.features.plan_files.placement import place_typed_plan
+from bot.features.plan_files.placement import build_typed_scope, place_typed_plan
+from bot.features.split.choice.rule import ChoiceFacts
 from bot.features.split.earlier_work.changes import render_diff
 from bot.features.split.earlier_work.proposed import describe_proposed_waits
 from bot.features.split.earlier_work.waits import describe_waits, remove_waits
@@ -78,7 +79,8 @@ def test_closed_plan_comes_with_its_merged_pull_requests_and_its_repositories():
     assert rows[pull]["merge_commit"] in world.world.store.commits
     assert f"+{CODE}" in rows[pull]["untrusted_diff"]
     for sentence, count in ((f"revert plan {earlier}", 2), (f"describe {earlier} in WAZAA", 1)):
-        assert len(place_typed_plan(TypedPlan(sentence), world.state.repositories, world.state).repos) == count
+        scope = build_typed_scope(TypedPlan(sentence), world.state.repositories, world.state, is_operator=True)
+        assert len(place_typed_plan(TypedPlan(sentence), scope, ChoiceFacts()).repos) == count
 
 
 @pytest.mark.slow

@@ -19,7 +19,10 @@ from bot.vocabulary import DraftId, IssueId
 class NoDraft(Exception):
     """Raised when a draft cannot be made. ``fault`` says why."""
 
-    def __init__(self, fault: CrewFault, trouble: str | None = None, issue_count: int = 0) -> None:
+    def __init__(
+        self, fault: CrewFault, trouble: str | None = None, issue_count: int = 0, choice_problem: str = ""
+    ) -> None:
+        self.choice_problem = choice_problem
         self.issue_count = issue_count
         self.fault = fault
         self.trouble = trouble
@@ -73,7 +76,9 @@ class DraftWriter(FeatureWorker):
         try:
             await self._write_draft(name)
         except NoDraft as no_draft:
-            await self._end_draft_with_fault(name, no_draft.fault, no_draft.trouble, no_draft.issue_count)
+            await self._end_draft_with_fault(
+                name, no_draft.fault, no_draft.trouble, no_draft.issue_count, choice_problem=no_draft.choice_problem
+            )
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
             await self._end_draft_with_fault(name, CrewFault.BROKEN)
@@ -83,7 +88,13 @@ class DraftWriter(FeatureWorker):
         raise NotImplementedError
 
     async def _end_draft_with_fault(
-        self, name: DraftId, fault: CrewFault, trouble: str | None = None, issue_count: int = 0
+        self,
+        name: DraftId,
+        fault: CrewFault,
+        trouble: str | None = None,
+        issue_count: int = 0,
+        *,
+        choice_problem: str = "",
     ) -> None:
         draft = self._get_unwritten_draft(name)
         if draft is not None:
@@ -96,6 +107,7 @@ class DraftWriter(FeatureWorker):
                 trouble=trouble,
                 fault=fault,
                 issue_count=issue_count,
+                choice_problem=choice_problem,
             )
             await self._log_report(failure_report)
 

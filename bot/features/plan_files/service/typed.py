@@ -11,12 +11,15 @@ from bot.features.drafts.table import list_open_drafts
 from bot.features.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.plan_files.open_work import require_work
-from bot.features.plan_files.placement import place_typed_plan
+from bot.features.plan_files.placement import Placement, build_typed_scope, place_typed_plan
 from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.starting import start_without_plan
 from bot.features.plan_files.service.writing import write_master_issue
 from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.plan_files.unplanned import find_requested_issue, require_one_issue
+from bot.features.split.choice.fetching import fetch_choice_facts
+from bot.features.split.choice.rule import read_selectors
+from bot.features.split.choice.selectors import asks_for_users
 from bot.features.split.facts import SPLITS
 from bot.features.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -25,13 +28,18 @@ from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemState, RepoId, Visibility
 
-_REASONS_TO_ASK = (FileRefusalReason.NO_REPOSITORY, FileRefusalReason.UNKNOWN_REPOSITORY)
+_REASONS_TO_ASK = (
+    FileRefusalReason.NO_REPOSITORY,
+    FileRefusalReason.UNKNOWN_REPOSITORY,
+    FileRefusalReason.NO_MATCH,
+    FileRefusalReason.TOO_MANY_REPOSITORIES,
+)
 
 
 async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> TypedPlanAnswer:
     """Tell the operator what would be written, or why repositories must be named. Raises UserMistake."""
     try:
-        _, preview = await prepare_typed_plan(calls, typed, caller.state.repositories)
+        _, preview = await prepare_typed_plan(calls, typed, caller.state.repositories, is_operator=True)
     except FileRefused as refusal:
         if refusal.reason not in _REASONS_TO_ASK:
             raise
@@ -41,7 +49,7 @@ async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> 
 
 async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanConfirmed) -> str:
     """Open the issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
-    file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories)
+    file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories, is_operator=True)
     if preview.terms != confirmed.preview.terms:
         raise FileRefused("", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again")
     write = write_master_issue if file.is_plan else start_without_plan
@@ -49,17 +57,17 @@ async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanCon
 
 
 async def prepare_typed_plan(
-    calls: Calls, typed: TypedPlan, visible: Collection[RepoId]
+    calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *, is_operator: bool
 ) -> tuple[PlanFile, TypedPlanPreview]:
     """Return the plan as it would be written, and its preview, for a person who sees the ``visible`` repositories.
 
-    Raises UserMistake.
+    Raises UserMistake or Outage.
     """
     require_not_standing_back(calls.replica.state)
     text = await asyncio.to_thread(clean_typed_text, typed.text)
     plan = await asyncio.to_thread(build_typed_plan_text, text)
+    placement = await _place(calls, replace(typed, text=text), visible, is_operator=is_operator)
     state = calls.replica.state
-    placement = place_typed_plan(replace(typed, text=text), visible, state)
     home = placement.repos[0]
     file = PlanFile(plan, "", home, None, None, given=placement.repos, is_plan=typed.is_plan)
     is_planned = has_planner(calls.ports, typed.agent)
@@ -83,6 +91,8 @@ async def prepare_typed_plan(
         without_issues=list_names(placement.without_issues),
         exposed=list_names(placement.exposed),
         passed_over=list_names(placement.passed_over),
+        left_out=placement.choice.left_out,
+        without_users=list_names(placement.choice.without_users),
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
         is_plan=file.is_plan,
@@ -91,6 +101,17 @@ async def prepare_typed_plan(
         draft=drafts[-1] if drafts else None,
         is_filed=split is not None and not split.undone,
     )
+
+
+async def _place(calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *, is_operator: bool) -> Placement:
+    """Fetch what the choice of repositories needs, and place the plan by the state after that."""
+    replica = calls.replica
+    scope = build_typed_scope(typed, visible, replica.state, is_operator=is_operator)
+    selectors = read_selectors(typed.repositories, typed.text, scope)
+    facts = await fetch_choice_facts(selectors, scope, calls.ports.github.send, replica.freshness)
+    if asks_for_users(selectors):
+        await replica.catch_up_on_uses()
+    return place_typed_plan(typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts)
 
 
 def _identify_plan(file: PlanFile, calls: Calls) -> tuple[PlanFile, IssueId | None]:

@@ -51,7 +51,7 @@ def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
         return resolve_repository_name(name, audience)
 
     text = f"{brief.title}\n\n{brief.text}"
-    repos = list_plan_repositories(brief.target, text, audience)
+    repos = list_plan_repositories(brief, text, audience)
     if not brief.chosen_repositories:
         repos += list_repositories_meant_by_items(text, audience)
     if source := find_source_file(brief.target, audience):
