@@ -86,7 +86,7 @@ SECURITY_HEADERS = {
 MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
-"""The limit for a plan or a proposal. It is more than they need, so that a text which is too long comes back."""
+"""The limit for a plan, a proposal or a merge. It is more than they need, so that too long a text comes back."""
 _LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *REMARK_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
@@ -369,7 +369,8 @@ def _choose_back_link(http: Http, status: int) -> str:
 
 
 async def _read_form(http: Http) -> dict[str, str]:
-    max_bytes = MAX_LONG_FORM_BYTES if http.scope["path"] in _LONG_FORM_ROUTES else MAX_FORM_BYTES
+    path = http.scope["path"]
+    max_bytes = MAX_LONG_FORM_BYTES if path in _LONG_FORM_ROUTES or path.startswith("/merge/") else MAX_FORM_BYTES
     body = bytearray()
     field_count = 1
     async for chunk in http.stream():

@@ -205,6 +205,8 @@ class CommitProof:
     """The folders of the projects that the commit changes, and that no test command covers. The root's is ``.``."""
     unpublished: tuple[UnpublishedChange, ...] | None = None
     """What the issue's work lacks at this commit, also of earlier pushes. ``None`` if an older runner pushed it."""
+    diff_digest: str = ""
+    """The digest of all that a merge of the commit would bring into the default branch, if that is known."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -1,11 +1,15 @@
-"""Tells which diffs are equal, so that a person reads each only once. Pure."""
+"""Tells which diffs and remarks are equal, so that a person reads each only once. Pure."""
 
 import re
+from collections import Counter
 from collections.abc import Callable, Hashable, Iterable
 from hashlib import sha256
 from typing import TypeVar
 
 RowT = TypeVar("RowT")
+
+MIN_REPEATS = 4
+"""A remark that fewer items share is easier to read beside each of them."""
 
 _LINE_NUMBERS = re.compile(r"^@@ -\d+(?:,\d+)? \+\d+(?:,\d+)? @@", re.MULTILINE)
 # A binary or empty file has no line with `---`. It keeps its ids, since nothing else stands for its content.
@@ -27,3 +31,11 @@ def group_equal(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> li
     for row in rows:
         groups.setdefault(get_key(row) or object(), []).append(row)
     return [*groups.values()]
+
+
+def group_repeated(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
+    """Group the rows whose key occurs at least ``MIN_REPEATS`` times. The others stay alone, and come first."""
+    keyed = [(get_key(row), row) for row in rows]
+    counts = Counter(key for key, _ in keyed)
+    groups = group_equal(keyed, lambda pair: pair[0] if counts[pair[0]] >= MIN_REPEATS else None)
+    return [[row for _, row in group] for group in sorted(groups, key=len)]

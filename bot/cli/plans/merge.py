@@ -1,7 +1,7 @@
 """``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import asdict, replace
 from functools import partial
@@ -20,12 +20,13 @@ from bot.cli.output.formatting import (
     strip_punctuation,
     wants_json,
 )
-from bot.cli.plans.merge_summary import describe_summary, format_pin_finding, offer_to_close_plan
+from bot.cli.plans.merge_summary import describe_shared_lines, describe_summary, format_pin_finding, offer_to_close_plan
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import (
+    MAX_DETAILED_PULLS,
     MERGING_OFF_MESSAGE,
     ListMerge,
     MergeList,
@@ -40,6 +41,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
+from bot.text.equal_diffs import group_repeated
 
 POLL_INTERVAL_SECONDS = 1.0
 """The time between two requests to the bot."""
@@ -187,33 +189,45 @@ def _show_merge_list(environment: Mapping[str, str], asked: ListMerge) -> MergeL
 
 
 def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
+    steps = {row.item: [*_describe_steps(row, despite_checks=despite_checks)] for row in merge_list.pulls}
+    is_long = len(steps) > MAX_DETAILED_PULLS
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
-        if row.will_stop:
-            yield f"   It will not be merged: it {row.note}"
-            yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
-            continue
-        if row.note:
-            yield f"   It {row.note}"
-        if despite_checks or row.despite_checks:
-            yield "   It is merged even if its checks fail, and ecos does not test the result."
-        elif row.test:
-            yield f"   {row.test}"
-        yield from _describe_pins(row)
-        if row.branch_update:
-            yield f"   {row.branch_update}"
-    for row in merge_list.left_out:
-        yield f"Left out: {row.item} {row.note}"
-    for row in merge_list.warnings:
-        yield f"Warning: {row.item} {row.note}"
-        yield from (f"   > {line}" for line in row.quote.splitlines())
+        if not is_long:
+            yield from (f"   {line}" for line in steps[row.item])
+    if is_long:
+        yield from describe_shared_lines(steps)
+    yield from _describe_notes(merge_list.left_out, "Left out: ")
+    yield from _describe_notes(merge_list.warnings, "Warning: ")
+
+
+def _describe_notes(rows: Iterable[MergeListRow], label: str = "") -> Iterator[str]:
+    for group in group_repeated(rows, lambda row: (row.note, row.quote)):
+        names = ", ".join(row.item for row in group)
+        yield f"{label}{names}{': each' if len(group) > 1 else ''} {group[0].note}"
+        yield from (f"   > {line}" for line in group[0].quote.splitlines())
+
+
+def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]:
+    if row.will_stop:
+        yield f"It will not be merged: it {row.note}"
+        yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
+        return
+    if row.note:
+        yield f"It {row.note}"
+    if despite_checks or row.despite_checks:
+        yield "It is merged even if its checks fail, and ecos does not test the result."
+    elif row.test:
+        yield row.test
+    yield from _describe_pins(row)
+    if row.branch_update:
+        yield row.branch_update
 
 
 def _describe_pins(row: MergeListRow) -> Iterator[str]:
     if row.pins:
-        yield f"   {row.pins}"
-    for finding in row.pin_findings:
-        yield f"   {format_pin_finding(finding)}"
+        yield row.pins
+    yield from map(format_pin_finding, row.pin_findings)
 
 
 def _choose_to_wait(merge_list: MergeList) -> bool:
@@ -266,14 +280,13 @@ def _follow_merge(
     environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, do_due_jobs: Callable[[], None]
 ) -> MergeList:
     """Poll the bot and print each change of the merge until it ends or lacks a runner. Return the last state."""
-    printed = set[str]()
+    printed = set[tuple[str, str]]()
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
-        for row in progress.request:
-            line = f"{row.item} {row.note}"
-            if line not in printed:
-                printed.add(line)
-                print_safe_text(line, err=wants_json())
+        news = [row for row in progress.request if (row.item, row.note) not in printed]
+        printed.update((row.item, row.note) for row in news)
+        for line in _describe_notes(news):
+            print_safe_text(line, err=wants_json())
         if not progress.is_running or progress.waits_for_runner:
             return progress
         if sleep_guard.is_enabled:
@@ -319,5 +332,9 @@ def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -
         "message": message,
         "summary": asdict(final_state.summary) if final_state.summary else None,
     }
-    show_result(result, [message, *describe_summary(final_state)])
+    lines = [message, *describe_summary(final_state)]
+    if len(requested) > MAX_DETAILED_PULLS:  # What was said of them has scrolled away.
+        unmerged = [row for row in requested if row.stage != MergeStage.MERGED]
+        lines += _describe_notes([*unmerged, *merge_list.left_out], "Not merged: ")
+    show_result(result, lines)
     return 0 if is_complete else 1

@@ -1,6 +1,6 @@
 """Ends ``ecos merge``: prints what is merged and what is still open, and offers to close the plan."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
 import click
@@ -10,6 +10,7 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import ClosePlan, MergeList, MergeStepName, PinFinding
 from bot.features.merging.operations import CLOSE_OPERATION
+from bot.text.equal_diffs import group_equal, group_repeated
 
 MAX_OPEN_ENTRIES_SHOWN = 10
 
@@ -18,17 +19,40 @@ def format_pin_finding(finding: PinFinding) -> str:
     return f"Warning: {finding.words}" if finding.is_warning else finding.words
 
 
+def describe_shared_lines(lines_by_name: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    """Yield each line about several pull requests once, below the names of those that have it. Rare ones are first."""
+    names_by_line: dict[str, list[str]] = {}
+    for name, lines in lines_by_name.items():
+        for line in dict.fromkeys(lines):
+            names_by_line.setdefault(line, []).append(name)
+    rarest_first = sorted(names_by_line, key=lambda line: len(names_by_line[line]))
+    for lines in group_equal(rarest_first, lambda line: tuple(names_by_line[line])):
+        names = names_by_line[lines[0]]
+        others = [name for name in lines_by_name if name not in names]
+        if len(others) >= len(names):
+            yield f"  {', '.join(names)}:"
+        else:
+            yield f"  Each except {', '.join(others)}:" if others else "  Each:"
+        yield from (f"    {line}" for line in lines)
+
+
 def describe_summary(merge_list: MergeList) -> Iterator[str]:
     """Yield a line for each pull request that the request has merged, and for what is still open."""
     summary = merge_list.summary
     if summary is None:
         return
     steps_by_pull = {row.item: row.steps for row in merge_list.request}
+    results = {}
     for pull in summary.merged:
         if pull.commit and pull.item in steps_by_pull:
             steps = (step for step in steps_by_pull[pull.item] if step.name != MergeStepName.MERGE)
-            results = " ".join(f"{step.label}: {step.words}." for step in steps)
-            yield f"  {pull.item} is {pull.commit[:7]} on {pull.branch}. {results}"
+            results[pull] = " ".join(f"{step.label}: {step.words}." for step in steps)
+    for pulls in group_repeated(results, results.get):
+        pull = pulls[0]
+        if len(pulls) == 1:
+            yield f"  {pull.item} is {pull.commit[:7]} on {pull.branch}. {results[pull]}"
+        else:
+            yield f"  {', '.join(other.item for other in pulls)} are merged. {results[pull]}"
     yield from (pull.old_pins for pull in summary.merged if pull.old_pins)
     if summary.still_open:
         yield f"Still open in {merge_list.item}:"

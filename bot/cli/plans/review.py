@@ -1,13 +1,13 @@
 """Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.conversation import format_conversation
-from bot.cli.plans.merge_summary import format_pin_finding
+from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_finding
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.checks.conversation import describe_conversation
@@ -23,6 +23,7 @@ from bot.features.checks.review_data import (
     Review,
     UnchangedIssue,
 )
+from bot.features.checks.review_groups import group_verdicts, remove_from_groups
 from bot.features.merging.arguments import CheckSummary, JudgeChecks
 from bot.features.merging.comments.report import CommentReport
 from bot.features.merging.operations import CHECKS_OPERATION
@@ -62,6 +63,8 @@ def fetch_current_review(
         review.conversation = describe_conversation(item, from_plain(CommentReport, judged.comments), audience)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
+    moved = {row.item for row in review.pull_requests if row.checks.judged_head not in (None, row.head)}
+    review.equal_diffs = remove_from_groups(review.equal_diffs, moved)
     return review, prediction
 
 
@@ -69,8 +72,12 @@ def show_review(document: object) -> None:
     """Print the JSON of a ``Review``: what is doubtful, each pull request, and the work that is missing."""
     review = from_plain(Review, document)
     _show_doubts(review)
-    for pull in review.pull_requests:
+    pulls = {pull.item: pull for pull in review.pull_requests}
+    groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
+    for pull in pulls.values():
         print_safe_text("\n".join(("", *_describe_pull(pull))))
+    for group in groups:
+        print_safe_text("\n".join(("", *_describe_equal_pulls(group))))
     _show_work_left_out(review)
 
 
@@ -103,9 +110,13 @@ def _show_verdicts(review: Review, result: Verdict) -> None:
     rows = [row for row in review.verdicts if row.verdict.result is result]
     if rows:
         print_safe_text(f"\n{rows[0].verdict.words.capitalize()}:")
-    for row in rows:
-        heading = f"  {_format_item(row.item)}, in {row.pull_request.name}"
-        print_safe_text("\n".join((heading, *format_reasons(row.verdict))))
+    for group in group_verdicts(rows):
+        for alike in group.issues:
+            if len(alike) == 1:
+                print_safe_text(f"  {_format_item(alike[0].item)}, in {alike[0].pull_request.name}")
+            else:
+                print_safe_text(f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}")
+        print_safe_text("\n".join(format_reasons(group.verdict)))
 
 
 def _show_work_left_out(review: Review) -> None:
@@ -136,8 +147,39 @@ def _describe_unchanged_issue(issue: UnchangedIssue) -> Iterator[str]:
     yield f"    `{command} --confirm` closes it. `{command} TEXT` gives it back to an agent."
 
 
+def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
+    first = pulls[0].item
+    yield f"The same diff in {len(pulls)} pull requests: {', '.join(pull.item.name for pull in pulls)}"
+    yield f"  Read it once: {first.url.rsplit('/', 2)[0]}/pull/{first.number}/files"
+    yield from describe_shared_lines({pull.item.name: [*_list_facts(pull)] for pull in pulls})
+    yield f'  `ecos plan "{first.name}"` shows one of them in full.'
+
+
+def _list_facts(pull: PullReview) -> Iterator[str]:
+    """Yield what may differ between pull requests with the same diff, each as a line that can stand alone."""
+    yield from map(str.strip, _describe_state(pull))
+    for issue in pull.issues:
+        yield f"Verdict: {issue.verdict.words}"
+        for delivery in issue.deliveries:
+            if delivery.agent_summary:
+                yield f"The agent says > {' '.join(delivery.agent_summary.split())}"
+        for delivery in issue.deliveries[-1:]:
+            yield from map(str.strip, _describe_test_commands(delivery))
+    if pull.test_gap:
+        yield pull.test_gap
+
+
 def _describe_pull(pull: PullReview) -> Iterator[str]:
     yield f"{_format_item(pull.item)}, by {pull.by}"
+    yield from _describe_state(pull)
+    for issue in pull.issues:
+        yield from _describe_issue(issue)
+    yield from _describe_later_tests(pull)
+    if pull.test_gap:
+        yield f"  {pull.test_gap}"
+
+
+def _describe_state(pull: PullReview) -> Iterator[str]:
     yield f"  Checks: {_describe_checks(pull.checks)}"
     if pull.merge:
         yield f"  {_describe_merge(pull.merge, pull.item.name)}"
@@ -157,11 +199,6 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
         yield "  It has a conflict with its base."
     if pull.needs_retest:
         yield "  It is to be tested again, since what it builds on has changed or its moved pins have failed."
-    for issue in pull.issues:
-        yield from _describe_issue(issue)
-    yield from _describe_later_tests(pull)
-    if pull.test_gap:
-        yield f"  {pull.test_gap}"
 
 
 def _describe_issue(issue: IssueReview) -> Iterator[str]:

@@ -14,6 +14,7 @@ from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.usage import sum_plan_usage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem, Review
+from bot.features.checks.review_groups import VerdictGroup, group_verdicts
 from bot.features.merging.tools.service import JudgedListing
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.vocabulary import IssueId
@@ -28,6 +29,7 @@ class Overview:
     merge: MergeOutlook
     headline: str
     """Such as "3 of 3 ready for review". It is empty if only people work on the plan."""
+    verdict_groups: list[VerdictGroup]
     finished: list[NamedItem]
     """The work that is done already, and so has no open pull request."""
     work_usage: UsageRow | None
@@ -47,6 +49,7 @@ async def build_overview(
     return Overview(
         merge=describe_outlook(plan, rows, judged, audience, has_unread_pull=has_unread_pull),
         headline=stage.headline if stage else "",
+        verdict_groups=group_verdicts(row for row in review.verdicts if row.item not in review.dropped),
         finished=[name_item(issue, audience) for issue in issues if is_done(issue, state)],
         work_usage=work_usage,
         review_usage=review_usage,

@@ -22,6 +22,7 @@ from bot.features.checks.issue_review import list_verdicts
 from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import Review, UnchangedIssue
+from bot.features.checks.review_groups import name_equal_diffs
 from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.trial_texts import (
@@ -98,6 +99,8 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     for pull, row in rows.items():
         await teller.add_stories(row, pull)
         fit_proofs(row)
+    heads = {pull: row.head or "" for row, pull in fetches if row.diff}
+    review.equal_diffs = name_equal_diffs(heads, viewer.audience)
     review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
     overview = await build_overview(plan, review, rows, judged, viewer)

@@ -20,6 +20,7 @@ from bot.features.checks.review_data import (
     Review,
     UnchangedIssue,
 )
+from bot.features.checks.review_groups import name_equal_diffs
 from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.harms import describe_harmful_landings
 from bot.features.merging.prediction import predict_from_state
@@ -71,7 +72,8 @@ def describe_review(
     explained = explain_order(plan, prediction, audience, language)
     steps = (*explained.order.free, *explained.order.stopped)
     pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
-    covered = {step.item for step in steps}
+    heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
+    covered = {*heads}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     work = audience.work
     missing = [
@@ -91,6 +93,7 @@ def describe_review(
         uncounted=len(progress.uncounted_tasks),
         uncounted_ticked=len(progress.ticked_uncounted_tasks),
         pull_requests=pulls,
+        equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls),
         wishes=describe_wishes(plan, audience, language),
         plan_review=describe_plan_review(plan, audience, language),

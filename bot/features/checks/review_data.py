@@ -243,6 +243,8 @@ class Review:
     uncounted_ticked: int
     pull_requests: Sequence[PullReview]
     """In merge order."""
+    equal_diffs: list[list[NamedItem]]
+    """The groups of pull requests with the same diff, the smallest first. None of them is worth a look."""
     verdicts: list[VerdictRow]
     """The most doubtful comes first."""
     wishes: list[WishRow]

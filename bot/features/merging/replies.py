@@ -1,13 +1,15 @@
 """The replies about merging, and the list of a merge as GitHub shows it."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 from typing import ClassVar
 
+from bot.features.merging.arguments import MAX_DETAILED_PULLS
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.progress.summary import summarize_merge
+from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.shown_warnings import list_warning_keys, render_warning_mark
 from bot.features.merging.tested_texts import (
     announce_test,
@@ -19,7 +21,7 @@ from bot.features.merging.texts import (
     TEXTS,
     describe_harm,
     describe_stage,
-    explain_caveat,
+    explain_caveats,
     explain_note,
     explain_omission,
 )
@@ -33,7 +35,7 @@ from bot.features.merging.trial_texts import (
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
-from bot.orchestrator.say.wording import truncate_list
+from bot.orchestrator.say.wording import render_item_names, truncate_list
 from bot.record.comment import build_comment_anchor
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -41,6 +43,7 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     PinnedPull,
 )
+from bot.text.equal_diffs import group_equal, group_repeated
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
@@ -131,6 +134,18 @@ def _render_titled_list(title: str, rows: Iterable[str], audience: Audience, *, 
     return f"{title}\n\n{body}\n\n" if body else ""
 
 
+def render_remarks_once(remarks: Iterable[tuple[IssueId, str]], audience: Audience) -> list[str]:
+    """Render each item with the rest of its sentence. Many items with the same words share a row."""
+    rows = []
+    for group in group_repeated(remarks, lambda remark: (remark[1],)):
+        names = render_item_names([item for item, _ in group], audience)
+        words = group[0][1]
+        if len(group) > 1 and words and not words.startswith("\n"):
+            names = TEXTS[audience.language].each(names=names)
+        rows.append(f"{names} {words}".replace(" \n", "\n").rstrip())
+    return rows
+
+
 def _link_caveat(caveat: MergeCaveat, audience: Audience) -> str:
     return audience.render_item_link(caveat.item, build_comment_anchor(caveat.comment.id) if caveat.comment else "")
 
@@ -142,12 +157,13 @@ def _quote_comment(caveat: MergeCaveat, audience: Audience) -> str:
 
 def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_review: bool = False) -> str:
     say = TEXTS[audience.language]
-    rows = (
-        f"{_link_caveat(caveat, audience)} "
-        + explain_caveat(caveat, audience, audience.language, in_review=in_review)
-        + _quote_comment(caveat, audience)
-        for caveat in caveats
-        if audience.can_see_item(caveat.item)
+    visible = [caveat for caveat in caveats if audience.can_see_item(caveat.item)]
+    words = explain_caveats(visible, audience, audience.language, in_review=in_review)
+    rows = render_remarks_once(((caveat.item, words[caveat]) for caveat in visible if not caveat.comment), audience)
+    rows += (
+        f"{_link_caveat(caveat, audience)} {words[caveat]}{_quote_comment(caveat, audience)}"
+        for caveat in visible
+        if caveat.comment
     )
     return _render_titled_list(say.unfinished(), rows, audience, in_full=in_review)
 
@@ -155,11 +171,11 @@ def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_re
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        f"{audience.render_item_link(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
+        (row.pull, explain_omission(row, audience, audience.language, PLAN_COMMAND))
         for row in left_out
         if audience.can_see_item(row.pull)
     )
-    return _render_titled_list(say.left_out(), rows, audience)
+    return _render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
 
 
 def _render_refusal(message: MergeRefused, audience: Audience) -> str:
@@ -203,7 +219,7 @@ def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
 def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
     words = describe_stage(pinned, audience, audience.language)
     findings = name_unshown_findings(pinned, PinReader(audience, audience.language))
-    return f"{audience.render_item_link(pinned.pull)} {words} {findings}".rstrip()
+    return f"{words} {findings}".rstrip()
 
 
 def foresee_holds(pulls: Iterable[PinnedPull], held: Iterable[HeldPull]) -> tuple[PinnedPull, ...]:
@@ -226,7 +242,7 @@ def render_merge_list(
     visible = [pinned for pinned in merge.pulls if audience.can_see_item(pinned.pull)]
     taken = [pinned for pinned in visible if not pinned.has_stopped]
     common_test = _announce_common_test(taken, audience)
-    rows = (
+    rows: Iterable[str] = (
         say.pinned(
             name=audience.render_item_link(pinned.pull),
             commit=pinned.head[:7],
@@ -236,17 +252,37 @@ def render_merge_list(
         )
         for pinned in taken
     )
-    stops = (_render_foreseen_stop(pinned, audience) for pinned in visible if pinned.has_stopped)
+    if len(taken) > MAX_DETAILED_PULLS:
+        rows = _list_many_pulls(taken, audience, with_test=not common_test)
+    stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
     caveats = [caveat for caveat in merge.caveats if audience.can_see_item(caveat.item)]
     blocks = (
         _render_titled_list(title, rows, audience, in_full=in_review),
         common_test,
-        _render_titled_list(say.will_stop(), stops, audience, in_full=in_review),
+        _render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
         _render_left_out_pulls(merge.left_out, audience),
         _render_caveats(caveats, audience, in_review=in_review),
         render_warning_mark(list_warning_keys(visible, caveats, audience.state)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
+
+
+def _list_many_pulls(pulls: Sequence[PinnedPull], audience: Audience, *, with_test: bool) -> Iterator[str]:
+    """Yield the order in one row, and then what ecos will do, once for all pull requests that share it."""
+    say = TEXTS[audience.language]
+    yield render_item_names([pinned.pull for pinned in pulls], audience)
+    remarks = {
+        pinned.pull: say.pull_steps(
+            side_branch=pinned.base if pinned.is_for_side_branch else "",
+            despite_checks=pinned.despite_checks,
+            steps=_announce_steps(pinned, audience, with_test=with_test),
+        )
+        for pinned in pulls
+    }
+    for group in sorted(group_equal(remarks, remarks.get), key=len):
+        if words := remarks[group[0]]:
+            names = render_item_names(group, audience) if len(group) < len(pulls) else ""
+            yield say.shared_steps(names=names, words=words)
 
 
 def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> str:
@@ -285,9 +321,18 @@ def _render_final_report(message: MergeFinished, audience: Audience) -> str:
     mention = "" if is_cancelled else render_mention(message.item, audience.state)
     parts = (
         f"{mention} {_render_outcomes(message.pulls, audience)}".lstrip(),
+        _name_other_pulls(message, audience),
         say_how_to_close(message.item, audience),
     )
     return "\n\n".join(filter(None, parts))
+
+
+def _name_other_pulls(message: MergeFinished, audience: Audience) -> str:
+    """Name the plan's open pull requests that the request has left out."""
+    if message.item not in audience.state.items:
+        return ""
+    others = sorted(find_open_pulls(message.item, audience) - {pinned.pull for pinned in message.pulls})
+    return TEXTS[audience.language].other_pulls(names=render_item_names(others, audience)) if others else ""
 
 
 def say_how_to_close(plan: IssueId, audience: Audience) -> str:
@@ -299,24 +344,29 @@ def say_how_to_close(plan: IssueId, audience: Audience) -> str:
 
 
 def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
-    link = audience.render_item_link(pinned.pull)
     harm = describe_harm(pinned.pull, audience, audience.language)
     remark = harm or explain_merged_gap(pinned, audience, audience.language)
-    row = f"{link} {remark}" if remark else link
     reader = PinReader(audience, audience.language)
     pins = (describe_moved_pins(pinned.pull, reader), describe_old_pins(pinned.pull, reader))
-    return "\n  - ".join(filter(None, (row, *pins)))
+    return "\n  - ".join((remark or "", *filter(None, pins)))
 
 
 def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
-    merged = [_render_merged_pull(pinned, audience) for pinned in pulls if pinned.stage is MergeStage.MERGED]
-    stopped = [_render_stop(pinned, audience) for pinned in pulls if pinned.stage is not MergeStage.MERGED]
+    merged = [
+        (pinned.pull, _render_merged_pull(pinned, audience)) for pinned in pulls if pinned.stage is MergeStage.MERGED
+    ]
+    stopped = [
+        (pinned.pull, _render_stop(pinned, audience)) for pinned in pulls if pinned.stage is not MergeStage.MERGED
+    ]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
-    report = _render_titled_list(say.merged(), merged, audience) or f"{without_merges}\n\n"
+    report = (
+        _render_titled_list(say.merged(), render_remarks_once(merged, audience), audience) or f"{without_merges}\n\n"
+    )
     if stopped:
-        report += f"{_render_titled_list(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
+        rows = render_remarks_once(stopped, audience)
+        report += f"{_render_titled_list(say.not_merged(), rows, audience)}{say.how_to_go_on()}"
     return report.strip()
 
 

@@ -1,6 +1,7 @@
 """Words the stages, holds and warnings of a merge for every view, and its log entries for `ecos why`."""
 
-from collections.abc import Callable, Iterable
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
 
 from bot.features.merging import facts
 from bot.features.merging.caveats import CaveatKind, MergeCaveat
@@ -35,6 +36,7 @@ from bot.state.feature_tables.merges import (
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
+from bot.text.equal_diffs import MIN_REPEATS
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, PinStage
 
@@ -231,6 +233,17 @@ def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: La
         return pins or TEXTS[language].conflicts_unknown()
     command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
     return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
+
+
+def explain_caveats(
+    caveats: Sequence[MergeCaveat], audience: Audience, language: Language, *, in_review: bool = False
+) -> dict[MergeCaveat, str]:
+    """Word ``caveats``. Those of a frequent kind point to no item of their own, so that they can share a row."""
+    counts = Counter(caveat.why for caveat in caveats)
+    return {
+        caveat: explain_caveat(caveat, audience, language, in_review=in_review or counts[caveat.why] >= MIN_REPEATS)
+        for caveat in caveats
+    }
 
 
 def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:

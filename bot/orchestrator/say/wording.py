@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
+from bot.text.escape import quote_as_code
 from bot.text.relations import get_canonical_relation_word
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import FOREVER, Instant, IssueId, Relation
@@ -18,6 +19,8 @@ MAX_LIST_ROWS = 50
 """The maximum number of rows of a list in a reply."""
 MAX_LIST_CHARS = 20_000
 """The maximum number of code points of a list in a reply."""
+MAX_LINKED_NAMES = 25
+MAX_NAMES_CHARS = 6_000
 
 
 def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
@@ -83,6 +86,16 @@ def truncate_list(rows: Sequence[str], audience: Audience, max_rows: int = MAX_L
     left_out = len(rows) - len(fitting)
     left_out_row = f"- {TEXTS[audience.language].left_out(count=left_out)}"
     return [*fitting, left_out_row] if left_out else rows
+
+
+def render_item_names(items: Sequence[IssueId], audience: Audience) -> Markdown:
+    """Render visible ``items`` in one line. Many get no links, for which a comment has no room."""
+    if len(items) <= MAX_LINKED_NAMES or audience.where is None:
+        return Markdown(", ").join(map(audience.render_item_link, items))
+    names = take_rows_that_fit((quote_as_code(audience.render_short_name(item)) for item in items), MAX_NAMES_CHARS)
+    if left_out := len(items) - len(names):
+        names.append(TEXTS[audience.language].left_out(count=left_out))
+    return Markdown(", ".join(names))
 
 
 def format_day(instant: Instant) -> str:

@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from bot.runner.git.program import Git
+from bot.runner.git.program import Git, GitFailed
+from bot.text.equal_diffs import digest_diff
 
 ABSENT_MODE = "000000"
 """The file mode that git reports for a path that one of the two commits lacks."""
@@ -63,6 +64,16 @@ async def read_patch(git: Git, change: FileChange) -> str | None:
         return None
     options = ("--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv")
     return await git("diff", *options, change.old_id, change.new_id)
+
+
+async def read_diff_digest(git: Git, base: str, head: str) -> str:
+    """Return the digest of what ``head`` has changed since it diverged from ``base``, or "" if that is unknown."""
+    options = ("--patch", "--unified=3", "--full-index", "--no-renames", "--ignore-submodules=none")
+    try:
+        diff = await git("diff-tree", "--merge-base", *options, base, head)
+    except GitFailed:  # They may have several merge bases.
+        return ""
+    return digest_diff(diff) if diff else ""
 
 
 def list_hunks(patch: str) -> list[Hunk]:

@@ -3,13 +3,14 @@
 Names from a repository's code, and a model's words about it, appear only where all readers may read that code.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from textwrap import indent
 from typing import NamedTuple
 
 from bot.features.checks.issue_review import describe_issue, read_text
 from bot.features.checks.rendering import find_head_commit
 from bot.features.checks.review_data import IssueReview
+from bot.features.checks.review_groups import find_equal_diffs, keep_doubts, make_verdict_key
 from bot.features.merging.harms import is_visible
 from bot.features.merging.selection import find_open_pulls, sort_for_merging
 from bot.features.runs.plan_review.report import describe_plan_review
@@ -18,12 +19,12 @@ from bot.features.runs.verdicts.rule import Verdict
 from bot.features.runs.verdicts.stored import has_untested_commits
 from bot.features.runs.verdicts.wording import word_findings
 from bot.features.split.wishes.texts import describe_wishes
-from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import take_rows_that_fit
+from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.disarm import quote_disarmed
+from bot.text.equal_diffs import group_repeated
 from bot.text.images import list_image_addresses
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, MessageTemplates
@@ -34,7 +35,7 @@ TEXTS = MessageTemplates(__file__)
 MAX_OPEN_ROWS = 6
 """The rows of a section after this many are folded."""
 MAX_SECTION_CHARS = 3_000
-MAX_DOUBT_CHARS = 9_000
+MAX_LONG_SECTION_CHARS = 9_000
 MAX_REASON_CHARS = 2_000
 MAX_QUOTE_CHARS = 600
 MAX_TITLE_CHARS = 80
@@ -88,14 +89,15 @@ class PlanEvidence:
         say = self._say
         audience = self._audience
         has_findings = bool(self._plan_review and self._plan_review.findings)
-        yield self._render_verdicts(Verdict.WORTH_A_LOOK, MAX_DOUBT_CHARS)
+        yield self._render_verdicts(Verdict.WORTH_A_LOOK)
         if doubtful := self._list_with(Verdict.WORTH_A_LOOK):
             yield say.remedies(name=str(audience.render_short_name(doubtful[0].issue)), is_one=len(doubtful) == 1)
         yield self._render_plan_review() if has_findings else ""
-        yield self._render_verdicts(Verdict.NOT_CHECKED, MAX_SECTION_CHARS)
+        yield self._render_verdicts(Verdict.NOT_CHECKED)
+        yield render_section(say.diffs(), [*self._list_diffs()], audience, MAX_LONG_SECTION_CHARS)
         yield render_section(say.decisions(), [*self._list_decisions()], audience)
         yield render_section(say.conversation(), [*self._list_conversation()], audience)
-        yield self._render_verdicts(Verdict.NOTHING_FOUND, MAX_SECTION_CHARS)
+        yield self._render_verdicts(Verdict.NOTHING_FOUND)
         yield "" if has_findings else self._render_plan_review()
 
     def _list_works(self, pull: IssueId) -> Iterator[_Work]:
@@ -113,30 +115,51 @@ class PlanEvidence:
     def _may_show_code(self, *items: IssueId) -> bool:
         return all(self._audience.may_read_code(item.repo) for item in items)
 
-    def _render_verdicts(self, result: Verdict, max_chars: int) -> str:
+    def _render_verdicts(self, result: Verdict) -> str:
         works = self._list_with(result)
         if not works:
             return ""
-        rows = [self._name_work(work) for work in works]
+        groups = group_repeated(works, self._make_key)
+        is_long = result is Verdict.WORTH_A_LOOK or len(groups) < len(works)
+        max_chars = MAX_LONG_SECTION_CHARS if is_long else MAX_SECTION_CHARS
+        rows = [self._name_works(group) for group in groups]
         if result is not Verdict.NOTHING_FOUND:
             # Naming each issue comes before giving the reasons for a few.
-            room = min((max_chars - sum(map(len, rows))) * 3 // 4 // len(works), MAX_REASON_CHARS)
-            reasons = (self._render_reasons(work, room) for work in works)
+            room = min((max_chars - sum(map(len, rows))) * 3 // 4 // len(groups), MAX_REASON_CHARS)
+            reasons = (self._render_reasons(group[0], room) for group in groups)
             rows = [f"{row}\n{words}".rstrip() for row, words in zip(rows, reasons, strict=True)]
         title = f"**{works[0].review.verdict.words.capitalize()}**"
         return render_section(title, rows, self._audience, max_chars)
 
-    def _name_work(self, work: _Work) -> str:
+    def _make_key(self, work: _Work) -> Hashable:
+        key = make_verdict_key(work.review.verdict, work.review.item.title)
+        return key if self._may_show_code(work.issue, work.pull) else bool(key)
+
+    def _list_diffs(self) -> Iterator[str]:
+        """Yield the pull requests to read one by one, and then those with equal diffs, if there are any."""
+        audience = self._audience
+        groups = find_equal_diffs({pull: find_head_commit(pull, audience.state) for pull in self._pulls}, audience)
+        grouped = {pull for group in groups for pull in group}
+        if groups and (singles := [pull for pull in self._pulls if pull not in grouped]):
+            yield self._say.single_diffs(names=render_item_names(singles, audience))
+        for first, *others in groups:
+            names = render_item_names(others, audience)
+            yield self._say.equal_diffs(first=audience.render_item_link(first), count=len(others), names=names)
+
+    def _name_works(self, works: Sequence[_Work]) -> str:
+        work = works[0]
         link = self._audience.render_item_link
         title = truncate_line(work.review.item.title, MAX_TITLE_CHARS)
+        if len(works) > 1:
+            has_one_title = len({other.review.item.title for other in works}) == 1
+            names = render_item_names([other.issue for other in works], self._audience)
+            return str(self._say.works(count=len(works), title=title if has_one_title else "", names=names))
         return str(self._say.work(issue=link(work.issue), title=title, pull=link(work.pull)))
 
     def _render_reasons(self, work: _Work, length: int) -> str:
         if not self._may_show_code(work.issue, work.pull):
             return f"- {self._say.see_pull()}"
-        verdict = work.review.verdict
-        doubts = tuple(reason for reason in verdict.reasons if reason.cause.verdict is not Verdict.NOTHING_FOUND)
-        return render_reasons(replace(verdict, reasons=doubts), self._language, length) if length > 0 else ""
+        return render_reasons(keep_doubts(work.review.verdict), self._language, length) if length > 0 else ""
 
     def _render_plan_review(self) -> str:
         if (review := self._plan_review) is None:

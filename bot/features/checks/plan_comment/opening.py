@@ -8,10 +8,16 @@ from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
 from bot.features.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanPosition, PlanStage
 from bot.features.awareness.stalls import CAUSES_OF_RUNNERS
-from bot.features.checks.plan_comment.evidence import TEXTS, PlanEvidence, render_section
+from bot.features.checks.plan_comment.evidence import MAX_LONG_SECTION_CHARS, TEXTS, PlanEvidence, render_section
 from bot.features.merging.harms import find_harmful_landings, is_visible
 from bot.features.merging.prediction import list_caveats_from_state, pin_stored_pulls, predict_from_state
-from bot.features.merging.replies import MergeAccepted, foresee_holds, render_merge_list, say_how_to_close
+from bot.features.merging.replies import (
+    MergeAccepted,
+    foresee_holds,
+    render_merge_list,
+    render_remarks_once,
+    say_how_to_close,
+)
 from bot.features.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.merging.texts import describe_harm, describe_stage
 from bot.features.runs.turn import Mover, Turn, TurnCause
@@ -113,8 +119,10 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     requested = [pinned for pinned in request.pulls if is_visible(pinned.pull, audience)] if request else []
     words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
     words |= {pinned.pull: describe_stage(pinned, audience, language) for pinned in requested}
-    rows = [f"{audience.render_item_link(pull)} {stage}" for pull, stage in words.items() if stage]
-    return render_section(TEXTS[language].merges(condition=position.condition.value), rows, audience)
+    rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)
+    return render_section(
+        TEXTS[language].merges(condition=position.condition.value), rows, audience, MAX_LONG_SECTION_CHARS
+    )
 
 
 def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> Iterator[str]:

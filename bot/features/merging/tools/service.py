@@ -44,7 +44,7 @@ from bot.features.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
     describe_stage,
-    explain_caveat,
+    explain_caveats,
     explain_hold,
     explain_omission,
 )
@@ -185,13 +185,13 @@ def describe_merge(
         if conflict := conflicts.get(row.pull):
             note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
         left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, note=note))
+    caveats = [caveat for caveat in listing.caveats if audience.can_see_item(caveat.item)]
     warnings = [
         replace(
-            _make_row(PinnedPull(caveat.item, "", ""), audience, note=explain_caveat(caveat, audience, language)),
+            _make_row(PinnedPull(caveat.item, "", ""), audience, note=words),
             quote=listing.get_cited_words(caveat),
         )
-        for caveat in listing.caveats
-        if audience.can_see_item(caveat.item)
+        for caveat, words in explain_caveats(caveats, audience, language).items()
     ]
     holds = {
         held.pull: explain_hold(held, item, audience, language)

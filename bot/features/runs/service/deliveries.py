@@ -23,6 +23,9 @@ def build_delivery(
     """Return the record of ``work``, and the texts that must be stored with it."""
     issue = booking.item
     proof = clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
+    if proof and not caller.for_terminal:
+        # An agent may have this token, and could hide its diff behind another one.
+        proof = replace(proof, diff_digest="")
     summary, tests, proof_text = (
         calls.build_text(words, issue) if words else None
         for words in (work.summary, "\n".join(work.tests), encode_document(proof).decode() if proof else "")
