@@ -39,6 +39,7 @@ class Problem(StrEnum):
     FORBIDDING_RULE = "forbidding-rule"
     NO_MERGE_METHOD = "no-merge-method"
     NOT_ADOPTED = "not-adopted"
+    OUTSIDE_USERS = "outside-users"
     LOW_DISK = "low-disk"
     NOT_CHECKED = "not-checked"
 

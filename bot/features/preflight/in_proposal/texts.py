@@ -14,6 +14,7 @@ _GITHUB_PROBLEMS = (
     Problem.FORBIDDING_RULE,
     Problem.NO_MERGE_METHOD,
     Problem.NOT_ADOPTED,
+    Problem.OUTSIDE_USERS,
 )
 """The problems that only the bot finds. Their usual sentences tell of no machine."""
 

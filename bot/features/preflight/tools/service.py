@@ -28,6 +28,7 @@ from bot.features.preflight.report import (
 from bot.features.preflight.rights import check_app_permissions, check_token_scopes
 from bot.features.preflight.tools.base_tests import BaseTestJobs
 from bot.features.preflight.tools.machine_checks import MachineChecks
+from bot.features.preflight.tools.outside_users import check_outside_users
 from bot.features.preflight.tools.repositories import list_work_repositories, resolve_repository
 from bot.features.preflight.tools.searches import CommandSearches
 from bot.features.preflight.tools.time_limit import run_quick_check
@@ -117,6 +118,7 @@ class PreflightService:
             *_check_agents(connected, repos, caller),
             *of_github,
             *_check_adoption(repos, state),
+            *(check_outside_users(caller, repos, plan) if plan else ()),
             *of_machine.findings,
         )
         return replace(
