@@ -181,7 +181,7 @@ def _build_loop_limits(timeouts: ReplicaTimeouts, settings: Settings, clock: Che
         # With a limit on superseded decisions, a lying replica could park a cause by superseding its decision.
         # Polling is off, since the replicas accept only what GitHub signed.
         limits = replace(limits, superseded=sys.maxsize, polling=None)
-    elif settings.dashboard is not None:
+    else:
         limits = replace(limits, finds_plan_files=True)
     crews = settings.crews
     if crews is None:

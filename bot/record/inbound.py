@@ -231,7 +231,7 @@ class MergeGroupChanged:
 class CommitsPushed:
     """The event that commits were pushed which matter to ecos.
 
-    If both ``files`` and ``numbers`` are empty, a plan file on the default branch has changed.
+    If ``numbers`` is empty, they went to the default branch.
     """
 
     source: Source

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 GIT_ONLY_HOST = "github.com."
 """A spelling of github.com that package managers do not know, so that they leave its repositories to git."""
+_OTHER_FORGE = re.compile(r"\b(?:gitlab|bitbucket|codeberg|gitea|gitee|forgejo|framagit|huggingface)\b")
 _ADDRESS_PATTERN = re.compile(
     r"""(?: (?:git\+)? (?:https?|ssh|git):// (?:[\w.:%${}-]+@)? (?P<host>\w[\w.-]*(?::\d+)?) [/:]
           | [\w.-]+@ (?P<scp_host>\w[\w.-]*) : )
@@ -23,6 +24,10 @@ class GitAddress:
 
     def __str__(self) -> str:
         return f"{self.host}/{self.repository}"
+
+    def leads_to(self, repository: str) -> bool:
+        """Return whether this is ``repository`` on GitHub. An unknown host counts, since it may be an alias for SSH."""
+        return self.repository == repository.lower() and not _OTHER_FORGE.search(self.host)
 
 
 def parse_git_address(address: str) -> GitAddress | None:

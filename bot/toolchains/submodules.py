@@ -92,7 +92,7 @@ def _names_repository(address: str, repository: str) -> bool:
     """Return whether a submodule's address leads to ``repository``. In ``../name``, only the name can be compared."""
     repository = repository.lower()
     if parsed := parse_git_address(address):
-        return parsed.repository == repository
+        return parsed.leads_to(repository)
     relative = address.lower().removesuffix("/").removesuffix(".git")
     return relative in (f"../{repository.partition('/')[2]}", f"../../{repository}")
 

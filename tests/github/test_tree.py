@@ -42,4 +42,5 @@ def test_tree_listing_omits_submodules_and_symlinks_which_could_lead_to_credenti
         {"path": "run.sh", "mode": "100755", "type": "blob", "size": 9},
     ]
     answer = GitHubAnswer(200, body={"tree": entries, "truncated": True})
-    assert tree.read_tree(answer) == tree.FileTree({"run.sh": 9}, is_complete=False)
+    listed = tree.read_tree(answer)
+    assert (listed.sizes, [*listed.blobs], listed.is_complete) == ({"run.sh": 9}, ["run.sh"], False)

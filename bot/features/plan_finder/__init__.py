@@ -1,5 +1,4 @@
-"""Finds the files in which repositories keep plans, for ``ecos scan`` and the dashboard.
+"""Lists the files of each default branch, at one request for each push, and finds plans and libraries among them.
 
-It reads only their paths, at one request for each repository that was pushed to. ``bot/text/plan/paths.py`` says which
-paths are plans.
+``bot/text/plan/paths.py`` says which paths are plans. ``uses/`` reads the manifests.
 """

@@ -36,6 +36,8 @@ class FileList:
     repository.
     """
     gap: ListGapReason | None = None
+    etag: str = ""
+    """GitHub's ETag for the list of all files. With it, a push to another branch costs no counted request."""
 
     def read_paths(self, words: TextLookup) -> list[str]:
         """Return the paths of the plan files, or an empty list once their text is erased."""

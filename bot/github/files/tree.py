@@ -4,6 +4,7 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 """
 
 from collections.abc import Mapping, Sequence
+from dataclasses import field
 
 from bot.frozen import dataclass
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
@@ -22,12 +23,16 @@ _SYMLINK_MODE = "120000"
 
 @dataclass(frozen=True, slots=True)
 class FileTree:
-    """The files of a repository at one commit, without folders, submodules and symbolic links."""
+    """The files of a repository at one commit, without folders and symbolic links."""
 
     sizes: Mapping[str, int]
     """The size of each file in bytes, by its path."""
     is_complete: bool = True
     """False if GitHub truncated the list, which it does at 100,000 entries."""
+    blobs: Mapping[str, str] = field(default_factory=dict)
+    """The id of each file's content, by its path."""
+    submodules: Mapping[str, str] = field(default_factory=dict)
+    """The commit of each submodule, by its path."""
 
 
 class _CommitWithSha(GitHubShape):
@@ -38,6 +43,7 @@ class _TreeEntry(GitHubShape):
     path: str
     mode: str
     type: str
+    sha: str = ""
     size: int = 0
 
 
@@ -76,8 +82,13 @@ def read_tree(outcome: Outcome) -> FileTree:
     if require_answer(outcome, "a list of files").status in _NO_COMMIT_STATUSES:
         return FileTree({})
     tree = parse_answer(outcome, _Tree, "a list of files")
-    files = (entry for entry in tree.tree if entry.type == "blob" and entry.mode != _SYMLINK_MODE)
-    return FileTree({file.path: file.size for file in files}, is_complete=not tree.truncated)
+    files = [entry for entry in tree.tree if entry.type == "blob" and entry.mode != _SYMLINK_MODE]
+    return FileTree(
+        sizes={file.path: file.size for file in files},
+        is_complete=not tree.truncated,
+        blobs={file.path: file.sha for file in files},
+        submodules={entry.path: entry.sha for entry in tree.tree if entry.type == "commit"},
+    )
 
 
 def build_file_texts_call(installation: InstallationId, repo: RepoName, commit: str, paths: Sequence[str]) -> Call:

@@ -17,19 +17,12 @@ from bot.runner.git.program import Git
 from bot.runner.git.project_files import read_project_files
 from bot.toolchains.encoding import encode_manifest
 from bot.toolchains.git_addresses import parse_git_address
-from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.table import find_pins
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
+from bot.toolchains.uses.direct_pins import find_direct_pins
 from bot.vocabulary import PinKind
 
 COMMIT_MESSAGE = "Take the other repositories from the simulated GitHub"
-_INDIRECT_PATTERN = re.compile(
-    r"""^.*//[ ]indirect.*
-      | ^\w.* (?:\n[ ]+--hash.*)*
-        \s+\#[ ]via \s+ (?:\#[ ]+)? \w[\w.-]* (?:\r?\n[ ]+\#[ ]+\w[\w.-]*)* \r?$ (?!\n[ ]+\#)""",
-    re.MULTILINE | re.VERBOSE,
-)
-"""Matches a requirement that Go or a compiler of Python's requirements has written only for other packages."""
 
 
 async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[str, Path]) -> list[str]:
@@ -85,11 +78,7 @@ def _replace_archives(text: str, repository: str, target: str) -> str:
 
 def find_own_pins(files: ProjectFiles, library: Library) -> list[Pin]:
     """List the pins of ``library`` that the project asks for itself, and not only through a tool or another library."""
-    written = {path: _INDIRECT_PATTERN.sub("", text) for path, text in files.texts.items() if not is_lock_file(path)}
-    # Some rows need a lock file to be there, and others read only the lock file if there is one.
-    without_lock = replace(files, texts=written, names=[name for name in files.names if not is_lock_file(name)])
-    with_empty_lock = replace(files, texts=dict.fromkeys(files.texts, "") | written)
-    declared = {pin.package for view in (without_lock, with_empty_lock) for pin in find_pins(view, library)}
+    declared = {direct.pin.package for direct in find_direct_pins(files, library)}
     return [pin for pin in find_pins(files, library) if pin.package in declared]
 
 

@@ -100,7 +100,7 @@ class ReplicaLimits:
     It is set only where something reads the clock more often.
     """
     finds_plan_files: bool = False
-    """Whether the files of repositories are listed. Only a dashboard shows them."""
+    """Whether the files of repositories are listed, and their manifests read."""
     timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
 
     @property

@@ -4,8 +4,9 @@ The queries skip repositories that the state lacks, so a viewer's state gives on
 thread names a user or a library, ask ``may_readers_know``.
 """
 
+import re
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from bot.frozen import dataclass
 from bot.state.model import State
@@ -37,6 +38,19 @@ class ManifestSummary:
     """What ecos keeps of the manifests on a repository's default branch."""
 
     uses: tuple[Use, ...] = ()
+    packages: tuple[tuple[str, str], ...] = ()
+    """The name and the version of each package that it offers. A version may be unknown."""
+    words: tuple[int, ...] = ()
+    """Short checksums of the manifests' words. They tell whether a new library may concern this repository."""
+    default_branch: str = ""
+    head: str | None = None
+    """The newest commit of that branch. It is read only if another repository pins a commit."""
+    listing_digest: str = ""
+    """A digest that changes with each push to that branch."""
+    files_digest: str = ""
+    """A digest of the manifests, lock files and submodules."""
+    uses_digest: str = ""
+    """A digest of the files and the libraries from which ``uses`` was computed."""
 
 
 MANIFEST_SUMMARIES = FeatureTable("manifest-summaries", RepoId, ManifestSummary, whole=True)
@@ -47,7 +61,8 @@ def list_uses(state: State) -> list[Use]:
     """List the uses among the repositories that ecos serves and reaches, ordered by user."""
     summaries = MANIFEST_SUMMARIES.of(state)
     uses = (use for repo in sorted(summaries) for use in summaries[repo].uses)
-    return [use for use in uses if _is_served(state, use.user) and _is_served(state, use.library)]
+    served = (use for use in uses if is_served(state, use.user) and is_served(state, use.library))
+    return [use for use in served if not _is_of_namesake(state, use)]
 
 
 def list_direct_uses(state: State, library: RepoId) -> list[Use]:
@@ -55,11 +70,15 @@ def list_direct_uses(state: State, library: RepoId) -> list[Use]:
     return [use for use in list_uses(state) if use.library == library]
 
 
-def find_users(state: State, libraries: Iterable[RepoId]) -> list[RepoId]:
-    """Return the other repositories that use one of ``libraries`` at any depth, the nearest first."""
+def find_users(state: State, libraries: Iterable[RepoId], among: Container[RepoId] | None = None) -> list[RepoId]:
+    """Return the other repositories that use one of ``libraries`` at any depth, the nearest first.
+
+    With ``among``, the uses of all other repositories are ignored.
+    """
     users_by_library = defaultdict[RepoId, list[RepoId]](list)
     for use in list_uses(state):
-        users_by_library[use.library].append(use.user)
+        if among is None or use.user in among:
+            users_by_library[use.library].append(use.user)
     reached = list(libraries)
     library_count = len(reached)
     for repo in reached:  # The list grows meanwhile.
@@ -67,6 +86,45 @@ def find_users(state: State, libraries: Iterable[RepoId]) -> list[RepoId]:
     return reached[library_count:]
 
 
-def _is_served(state: State, repo: RepoId) -> bool:
+def list_unread_repositories(state: State) -> list[RepoId]:
+    """List the served repositories whose manifests were never read, apart from archived ones."""
+    summaries = MANIFEST_SUMMARIES.of(state)
+    return [
+        repo
+        for repo, repository in sorted(state.repositories.items())
+        if is_served(state, repo) and not repository.snapshot.archived and repo not in summaries
+    ]
+
+
+def find_newer_target(state: State, use: Use) -> str:
+    """Return the version or commit of the library's default branch if the pin is behind that, and else ""."""
+    version = _get_library_version(state, use)
+    pinned = _parse_version(use.current if use.kind is PinKind.RELEASE else use.ref)
+    if pinned and version:
+        return version if pinned < _parse_version(version) else ""
+    head = MANIFEST_SUMMARIES.of(state).get(use.library, ManifestSummary()).head or ""
+    return head if use.kind is PinKind.COMMIT and not head.startswith(use.current) else ""
+
+
+def _is_of_namesake(state: State, use: Use) -> bool:
+    """Return whether ``use`` asks a registry for a series of versions that the library has not reached."""
+    if use.kind is not PinKind.RELEASE:
+        return False
+    reached = _parse_version(_get_library_version(state, use))
+    return bool(reached) and _parse_version(use.current)[:2] > reached[:2]
+
+
+def _get_library_version(state: State, use: Use) -> str:
+    library = MANIFEST_SUMMARIES.of(state).get(use.library)
+    return dict(library.packages).get(use.package, "") if library else ""
+
+
+def _parse_version(text: str) -> tuple[int, ...]:
+    """Return the three numbers of a version or its tag, or nothing for any other text, such as a commit."""
+    match = re.match(r"v?(\d{1,6})(?:$|\.(\d+)(?:\.(\d+))?)", text)
+    return tuple(map(int, match.groups("0"))) if match else ()
+
+
+def is_served(state: State, repo: RepoId) -> bool:
     repository = state.repositories.get(repo)
     return repository is not None and repository.installation is not None and not repository.is_out_of_reach

@@ -49,7 +49,7 @@ class LockEntry:
 
     def is_from_repository(self, repository: str) -> bool:
         address = parse_git_address(self.requested_source.partition("?")[0])
-        return address is not None and address.repository == repository.lower()
+        return address is not None and address.leads_to(repository)
 
 
 def list_entries(text: str) -> list[LockEntry]:

@@ -46,7 +46,7 @@ class Declaration:
 
     def is_from_repository(self, repository: str) -> bool:
         address = parse_git_address(get_text(self.settings, "git"))
-        return address is not None and address.repository == repository.lower()
+        return address is not None and address.leads_to(repository)
 
 
 def list_declarations(manifest: Table) -> list[Declaration]:

@@ -25,7 +25,7 @@ def find_package_pins(
     toolchain: str, library: Library, declared: Sequence[tuple[str, str]], locked: Sequence[tuple[str, str]]
 ) -> list[Pin]:
     """List the pins of ``library`` among the names and specifiers of the manifests, or else of the lock file."""
-    folders = _map_released_packages(library.files)
+    folders = map_released_packages(library.files)
     declared_names = {name for name, _ in declared}
     transitive = [(name, specifier) for name, specifier in locked if name not in declared_names]
     pins: dict[str, Pin] = {}
@@ -57,10 +57,10 @@ def find_passed_on_pins(toolchain: str, files: ProjectFiles, folder: str, librar
 
 def is_address_of(specifier: str, library: Library) -> bool:
     address = parse_git_specifier(specifier)
-    return address is not None and address.repository == library.repository.lower()
+    return address is not None and address.leads_to(library.repository)
 
 
-def _map_released_packages(files: ProjectFiles) -> dict[str, str]:
+def map_released_packages(files: ProjectFiles) -> dict[str, str]:
     """Map the name of each package that a library may release to its folder."""
     members = read_workspace_members(files) | read_members(files, read_settings(files).get("packages"))
     root_name = get_text(read_manifest(files), "name")

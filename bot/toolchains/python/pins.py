@@ -4,11 +4,10 @@ import posixpath
 import re
 from collections.abc import Collection, Mapping, Sequence
 
-from bot.toolchains.git_addresses import is_commit_id
+from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.python.requirements import (
     Requirement,
     get_exact_version,
-    get_repository,
     list_requirements,
     normalize_name,
     parse_requirement,
@@ -44,9 +43,10 @@ def find_released_packages(files: ProjectFiles) -> dict[str, str]:
 
 def is_from_library(requirement: Requirement, library: Library) -> bool:
     """Return whether ``requirement`` names the repository of ``library``, and its root or one of its packages."""
-    return get_repository(requirement.address) == library.repository.casefold() and (
-        not requirement.folder or any(select_manifests(library.files, requirement.folder).values())
-    )
+    address = parse_git_address(requirement.address)
+    if address is None or not address.leads_to(library.repository):
+        return False
+    return not requirement.folder or any(select_manifests(library.files, requirement.folder).values())
 
 
 def find_requirement_pins(
@@ -73,7 +73,7 @@ def find_requirement_pins(
 
 def _list_sourced_packages(manifests: Mapping[str, str]) -> set[str]:
     sources = as_table(parse_toml(manifests.get("pyproject.toml", "")), "tool", "uv", "sources")
-    return {*map(normalize_name, sources)}
+    return {normalize_name(name) for name in sources if "index" not in as_table(sources, name)}
 
 
 def _find_lowest_version(requirements: Collection[Requirement]) -> str:

@@ -6,12 +6,25 @@ from hashlib import sha256
 
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.checks import list_declared_packages, list_linters, list_python_checks, list_test_packages
+from bot.toolchains.python.checks import (
+    list_declared_packages,
+    list_linters,
+    list_poetry_groups,
+    list_python_checks,
+    list_test_packages,
+)
 from bot.toolchains.python.installable import is_installable
-from bot.toolchains.python.requirements import get_program_name, normalize_name
+from bot.toolchains.python.pins import find_requirement_pins
+from bot.toolchains.python.requirements import (
+    GIT_REF_KEYS,
+    Requirement,
+    get_program_name,
+    normalize_folder,
+    normalize_name,
+)
 from bot.toolchains.python.suite import PYTHON_SUITE
-from bot.toolchains.toolchain import BasicToolchain, ProjectFiles
-from bot.toolchains.unchecked import Table, as_table, parse_toml
+from bot.toolchains.toolchain import BasicToolchain, Library, Pin, ProjectFiles
+from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 _LOCK_FILE = "poetry.lock"
 _PYTHON = ("poetry", "run", "python")
@@ -47,6 +60,23 @@ class Poetry(BasicToolchain):
 
     def is_install_command(self, command: Command) -> bool:
         return get_program_name(command) == "poetry" and not {"install", "sync"}.isdisjoint(command)
+
+
+def find_poetry_pins(files: ProjectFiles, library: Library) -> list[Pin]:
+    """List the pins of ``library`` in Poetry's own tables, without their versions. ecos cannot move them."""
+    requirements = [
+        Requirement(
+            name=normalize_name(name),
+            wanted=next((get_text(source, key) for key in GIT_REF_KEYS if key in source), ""),
+            address=get_text(source, "git"),
+            folder=normalize_folder(get_text(source, "subdirectory")),
+        )
+        for group in list_poetry_groups(files).values()
+        for name, wanted in group.items()
+        for source in map(as_table, as_list(wanted) or [wanted])
+        if name != "python" and source.keys().isdisjoint(("path", "url"))
+    ]
+    return find_requirement_pins(Poetry.name, requirements, files.texts, library) if requirements else []
 
 
 def _parse_pyproject(files: ProjectFiles) -> Table:

@@ -104,16 +104,25 @@ def parse_version(text: str) -> Version | None:
 
 def read_package_name(texts: Mapping[str, str]) -> str:
     """Return the normalized name of the package in the root of a repository, or "" if it has none."""
+    return normalize_name(_read_metadata(texts, "name"))
+
+
+def read_package_version(texts: Mapping[str, str]) -> str:
+    return _read_metadata(texts, "version")
+
+
+def _read_metadata(texts: Mapping[str, str], key: str) -> str:
     pyproject = parse_toml(texts.get("pyproject.toml", ""))
-    in_setup_cfg = re.search(r"^\[metadata\][^[]*?^name[ \t]*[=:][ \t]*(\S+)", texts.get("setup.cfg", ""), re.MULTILINE)
-    in_setup_py = _find_setup_arguments(texts.get("setup.py", ""), ("name",))
-    names = (
-        as_table(pyproject, "project").get("name"),
-        as_table(pyproject, "tool", "poetry").get("name"),
+    setting = rf"^\[metadata\][^[]*?^{key}[ \t]*[=:][ \t]*(\S+)"
+    in_setup_cfg = re.search(setting, texts.get("setup.cfg", ""), re.MULTILINE)
+    in_setup_py = _find_setup_arguments(texts.get("setup.py", ""), (key,))
+    values = (
+        as_table(pyproject, "project").get(key),
+        as_table(pyproject, "tool", "poetry").get(key),
         in_setup_cfg and in_setup_cfg[1],
         *(node.value for node in in_setup_py if isinstance(node, ast.Constant)),
     )
-    return next((normalize_name(name) for name in names if isinstance(name, str)), "")
+    return next((value for value in values if isinstance(value, str)), "")
 
 
 def list_requirements(path: str, text: str) -> list[Requirement]:

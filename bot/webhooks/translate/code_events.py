@@ -19,7 +19,6 @@ from bot.record.inbound import (
 from bot.record.policy import CONFIG_FILE_PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
-from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId
 from bot.webhooks.translate.shapes import PullOfCommit, RepositoryEnvelope, RepositoryWithDefaultBranch
 from bot.webhooks.translate.text_collector import TextCollector
@@ -272,7 +271,7 @@ def _translate_merge_group(collector: TextCollector, event: MergeGroupEvent, *, 
 def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | None:
     """Translate the webhook of a push.
 
-    Return ``None`` for a push that changes no file that ecos reads, and whose branch names no issue.
+    Return ``None`` for a push to a branch that is not the default one, and names no issue.
     """
     if event.ref != f"refs/heads/{event.repository.default_branch}":
         branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
@@ -281,8 +280,7 @@ def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | Non
     changed_files = {file for commit in event.commits for file in (*commit.added, *commit.removed, *commit.modified)}
     may_be_incomplete = event.forced or len(event.commits) >= MAX_COMMITS_IN_PUSH
     files = tuple(file for file in CONFIG_FILE_PATHS.values() if may_be_incomplete or file in changed_files)
-    is_relevant = bool(files) or any(map(is_plan_path, changed_files))
-    return CommitsPushed(collector.build_source(event), files) if is_relevant else None
+    return CommitsPushed(collector.build_source(event), files)
 
 
 CODE_EVENT_TRANSLATORS: dict[tuple[str, str], Any] = {

@@ -1,0 +1,1 @@
+"""Reads from the manifests of the default branches which repository uses which."""
