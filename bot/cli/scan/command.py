@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from bot.cli.client.ledger import LedgerView, get_app_or_default, is_scanned
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
+from bot.cli.output.uses import format_uses
 from bot.cli.scan.github import RateLimited
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.repositories import Found
@@ -36,8 +38,10 @@ from bot.config.values import parse_whole_number
 from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.plan_finder.report import FileListGap
+from bot.features.plan_finder.uses.report import describe_uses
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, is_selected
+from bot.state.feature_tables.uses import list_uses
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
@@ -50,8 +54,9 @@ from bot.vocabulary import IssueId
 @click.argument("targets", nargs=-1, metavar="[TARGET]...")
 @json_option("Print one JSON object, with all items and links.")
 @click.option("--web", is_flag=True, help="Open the dashboard after the scan. Only this machine can reach it.")
+@click.option("--uses", is_flag=True, help="Also show which repository uses which. Each manifest costs a request.")
 @click.pass_obj
-def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
+def scan_command(terminal: Terminal, targets: Sequence[str], *, web: bool, uses: bool) -> None:
     """Read repositories on GitHub, and show their plans, what needs a person, and what can start.
 
     A TARGET is OWNER, OWNER/REPO, or an issue as 'OWNER/REPO#12' or its address. Without one, it is the remote of this
@@ -69,7 +74,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     )
     host = settings.github_host
     parsed_targets = [parse_target(target, host) for target in targets] or [find_checkout_repository(host)]
-    reader = ScanClient.from_terminal(terminal, settings)
+    reader = replace(ScanClient.from_terminal(terminal, settings), reads_manifests=uses)
     with reader.choose_folder() as folder:
         session = reader.scan(folder, parsed_targets, partial(_is_selected, settings.policy))
         problem = describe_scan_problem(session)
@@ -167,10 +172,14 @@ def _show_scan_results(
         else:
             data = report.build_summary()
     roll_ups = [report.build_roll_up(plan_id) for plan_id in session.plans]
+    uses = describe_uses(ledger.state, (use for use in list_uses(ledger.state) if use.user in session.repos))
     if as_json := wants_json():
-        show_result({**report.list_items_and_links(), **data, "roll_ups": roll_ups})
+        requested = {"uses": uses} if session.reads_manifests else {}
+        show_result({**report.list_items_and_links(), **data, "roll_ups": roll_ups, **requested})
     elif session.repos:
         show_scan_summary(data)
+        if session.reads_manifests:
+            show_result(uses, ["", *format_uses(uses)])
     if not as_json:
         for index, plan in enumerate(roll_ups):
             if index or session.repos:

@@ -32,6 +32,7 @@ class _ScanCandidateRepository(GitHubRepository):
     html_url: str | None = None
     pushed_at: datetime | None = None
     open_issues_count: object = None
+    default_branch: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +50,7 @@ class Found:
     """Whether GitHub says that the token may not push to it."""
     is_personal: bool
     """Whether its owner is a person, not an organization."""
+    default_branch: str = ""
 
 
 class RepositoryFinder:
@@ -162,4 +164,5 @@ def _parse_repository(body: object) -> Found:
         candidate=repository.to_candidate(),
         read_only=is_read_only(body),
         is_personal=repository.owner.type == "User",
+        default_branch=repository.default_branch or "",
     )

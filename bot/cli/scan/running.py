@@ -45,8 +45,9 @@ class ScanClient:
     token: BearerToken
     source: str
     """Where the token came from, or an empty string if there is no token."""
-    reads_collaborators: bool = False
+    is_set_up: bool = False
     """Whether a scan also learns who can read the private repositories of personal accounts."""
+    reads_manifests: bool = False
 
     @classmethod
     def from_terminal(cls, terminal: Terminal, settings: Settings) -> "ScanClient":
@@ -112,7 +113,11 @@ class ScanClient:
     ) -> ScanSession:
         async with self.connect() as github:
             session = ScanSession(
-                replace(self.settings, data_dir=folder), github, is_selected, self.reads_collaborators
+                replace(self.settings, data_dir=folder),
+                github,
+                is_selected,
+                is_set_up=self.reads_collaborators,
+                reads_manifests=self.reads_manifests,
             )
             with show_progress_bar() as (bar, task):
 

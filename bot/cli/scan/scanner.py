@@ -223,6 +223,18 @@ class Scanner:
         async with self._repository_slots:
             await update_file_list(repo, pushed_at, self.context, self.send, generate_salt())
 
+    async def record_uses(self, repos: Iterable[RepoId]) -> None:
+        """Log which libraries each of ``repos`` uses. Their files must have been listed."""
+        from bot.features.plan_finder.uses import manifests, updater  # noqa: PLC0415 they load all toolchains
+
+        traits = {}
+        for repo in repos:
+            found = self._scanned_repositories[repo]
+            traits[repo] = updater.RepositoryTraits(found.default_branch, is_fork=found.candidate.fork)
+        cache = manifests.ManifestCache(self.context, self.send, has_graphql=False)
+        for _, step in updater.UseUpdater(self.context, cache, traits).iter_steps():
+            await self.run_import_jobs(step)
+
     async def record_scan_end(self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()) -> None:
         """Log how far a repository has been read, and which authors are trusted so that an agent may see
         their titles.

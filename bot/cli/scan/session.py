@@ -34,13 +34,15 @@ class ScanSession:
     github: ReadOnlyGitHub
     is_selected: Callable[[Found], bool]
     """Says which repositories of an owner to read."""
-    reads_collaborators: bool = False
+    is_set_up: bool = False
+    """Whether this scan is for ``ecos init``. It reads collaborators, and leaves a failing repository to the bot."""
+    reads_manifests: bool = False
     selected: list[Found] = field(default_factory=list)
     """The repositories that the targets name, or that ``is_selected`` accepted."""
     left_out: list[Found] = field(default_factory=list)
     """The owners' repositories that ``is_selected`` rejected."""
     blocked: list[Found] = field(default_factory=list)
-    """The repositories that would be selected, but that GitHub has blocked."""
+    """The repositories that would be selected, but that GitHub has blocked or keeps failing for."""
     state: State = field(default_factory=State)
     repos: list[RepoId] = field(default_factory=list)
     """The repositories that are read completely."""
@@ -122,7 +124,8 @@ class ScanSession:
             listed, [*await scanner.list_vanished_repositories(owners), *sorted(left_out)]
         )
         self.selected = listed
-        if self.reads_collaborators:
+        if self.is_set_up:
+            self.github.dispensable_repositories = {repository.snapshot.name.casefold() for repository in listed}
             await record_repository_readers(scanner, listed)
         fully_read = (
             repository
@@ -142,6 +145,8 @@ class ScanSession:
         ]
         self.plans = await PlanReader(scanner).read_plans(refs)
         await scanner.run_import_jobs(*(partial(scanner.record_plan_files, repo) for repo in self.repos))
+        if self.reads_manifests:
+            await scanner.record_uses(self.repos)
 
     def _leave_out_blocked_repositories(self, scanner: Scanner) -> None:
         """Move the repositories that GitHub has blocked to ``blocked``. Raises UserMistake if no other is left.
@@ -162,8 +167,10 @@ class ScanSession:
             raise UserMistake(" ".join((*self.describe_blocked(), "No other repository is selected.")))
 
     def describe_blocked(self) -> list[str]:
-        """Return a note for each repository that GitHub has blocked."""
+        """Return a note for each repository that GitHub has blocked, or keeps failing for."""
         return [
-            f"GitHub has blocked {repository.snapshot.name}, so it was not read. Its page on GitHub says why."
-            for repository in self.blocked
+            f"GitHub keeps answering {status} for {name}, so it is left out for now. The running bot tries it again."
+            if (status := self.github.failing_repositories.get(name.casefold()))
+            else f"GitHub has blocked {name}, so it was not read. Its page on GitHub says why."
+            for name in (repository.snapshot.name for repository in self.blocked)
         ]

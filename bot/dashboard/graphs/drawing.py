@@ -28,8 +28,8 @@ NodeRow = TypeVar("NodeRow")
 
 
 class EdgeStyle(TypedDict):
-    kind: Literal["waits", "met", "part"]
-    """A dependency that is open or done, or the way from a part to its whole."""
+    kind: Literal["waits", "met", "part", "used"]
+    """A dependency that is open or done, the way from a part to its whole, or from a library to its user."""
     critical: NotRequired[bool]
     count: NotRequired[int]
 

@@ -1,4 +1,4 @@
-"""Builds the map page's graphs, which count the open dependencies between plans and between repositories."""
+"""Builds the map page's graphs: the open dependencies between plans and between repositories, and who uses whom."""
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable
@@ -20,6 +20,7 @@ from bot.dashboard.graphs.map_rows import (
     DependencyRow,
     GraphOfPlans,
     GraphOfRepositories,
+    GraphOfUses,
     MapPage,
     MapPlan,
     MapPlanNode,
@@ -29,6 +30,8 @@ from bot.dashboard.graphs.map_rows import (
 )
 from bot.dashboard.page import Viewer
 from bot.dashboard.paging import FirstRows
+from bot.features.plan_finder.uses.report import describe_uses
+from bot.state.feature_tables.uses import list_uses
 from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -68,6 +71,7 @@ class DependencyMap:
             "plan": None,
             "plans": self._draw_plan_graph(self._plans),
             "repositories": self._draw_repository_graph(self._blocking_pairs, served),
+            "uses": self._draw_uses(served),
             "dependencies": None,
         }
 
@@ -84,6 +88,7 @@ class DependencyMap:
             "plan": None,
             "plans": self._draw_plan_graph(plans),
             "repositories": self._draw_repository_graph(waits, (), repo),
+            "uses": self._draw_uses({repo}, repo),
             "dependencies": self._list_crossing_dependencies(lambda item: item.repo == repo),
         }
 
@@ -96,6 +101,7 @@ class DependencyMap:
             "plan": self._describe_plan(plan),
             "plans": self._draw_plan_graph([plan], plan),
             "repositories": self._draw_repository_graph(waits, {item.repo for item in own_items}),
+            "uses": self._draw_uses({item.repo for item in own_items}),
             "dependencies": self._list_crossing_dependencies(own_items.__contains__),
         }
 
@@ -187,6 +193,22 @@ class DependencyMap:
             **draw_graph(edges, describe_node, REPOSITORY_NODE_SIZE),
             "left_out": len(all_edges) - len(edges),
             "others": sorted(others, key=lambda other: (-other["dependencies"], other["name"].casefold())),
+        }
+
+    def _draw_uses(self, repos: Collection[RepoId], chosen: RepoId | None = None) -> GraphOfUses:
+        """Draw and list the libraries and the users of ``repos``."""
+        uses = [use for use in list_uses(self._state) if use.user in repos or use.library in repos]
+        edges: Edges[RepoId] = {(use.library, use.user): {"kind": "used"} for use in uses}
+        counts = Counter(repo for edge in edges for repo in edge)
+
+        def describe_node(repo: RepoId, at: list[int]) -> MapRepositoryNode:
+            row = self._describe_repository(repo)
+            texts = build_repository_node_texts(row["name"], row["short"])
+            return {**row, **texts, "dependencies": counts[repo], "chosen": repo == chosen, "at": at}
+
+        return {
+            **draw_graph(limit_edges(edges, MAX_MAP_NODES), describe_node, REPOSITORY_NODE_SIZE),
+            "rows": describe_uses(self._state, uses),
         }
 
     def _list_crossing_dependencies(self, is_inside: Callable[[IssueId], bool]) -> CrossingDependencies:

@@ -5,6 +5,7 @@ from typing import TypedDict
 from bot.dashboard.graphs.drawing import Drawing, PlacedNode
 from bot.dashboard.paging import FirstRows
 from bot.features.checks.review_data import NamedItem
+from bot.features.plan_finder.uses.report import UseRow
 
 
 class MapPlan(TypedDict):
@@ -49,6 +50,11 @@ class GraphOfRepositories(Drawing[MapRepositoryNode]):
     others: list[MapRepositoryRow]
 
 
+class GraphOfUses(Drawing[MapRepositoryNode]):
+    rows: list[UseRow]
+    """All uses, also those that are not drawn."""
+
+
 class DependencyEnd(TypedDict):
     item: NamedItem
     status: str
@@ -73,4 +79,5 @@ class MapPage(TypedDict):
     plan: MapPlan | None
     plans: GraphOfPlans
     repositories: GraphOfRepositories
+    uses: GraphOfUses
     dependencies: CrossingDependencies | None

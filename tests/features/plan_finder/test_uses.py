@@ -4,11 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.lab.sandbox import acts
+from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.uses import find_newer_target, list_uses
 from bot.vocabulary import HOUR, RepoName
 from tests.dashboard.plan_files_harness import start, write
+from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import start_polling
 
@@ -64,3 +65,31 @@ def test_only_a_push_to_the_default_branch_costs_counted_requests(polls):
     write(harness, WAZAA, "README.md")
     assert count_file_requests(harness) == before + 1
     assert list_users(harness) == ["WAZAA"]
+
+
+def test_repository_for_which_github_fails_delays_no_other_and_is_read_later():
+    harness = start()
+    failure = faults.Rule(faults.ErrorStatus(500), "GET", "/Vault/git/blobs", times=1_000)
+    harness.world.faults = faults.FaultPlan(rules=(failure,))
+    harness.act(acts.WriteFile("anna", VAULT, "requirements.txt", FROM_GIT))
+    harness.wait(10 * MINUTE)
+    harness.act(acts.WriteFile("anna", FLUENCE, "pyproject.toml", LIBRARY))
+    harness.act(acts.WriteFile("anna", WAZAA, "requirements.txt", "flow"))
+    harness.wait(5_000)
+    assert list_users(harness) == ["WAZAA"]
+
+    harness.world.faults = faults.NO_FAULTS
+    harness.wait(HOUR)
+    assert list_users(harness) == ["Vault", "WAZAA"]
+
+
+def test_map_shows_pins_that_are_behind_and_a_private_user_only_to_its_readers():
+    harness = start()
+    write(harness, FLUENCE, "pyproject.toml", LIBRARY)
+    write(harness, WAZAA, "requirements.txt", "flow==1.1")
+    write(harness, VAULT, "requirements.txt", FROM_GIT)
+    rita = Visitor(harness, "rita")
+
+    assert "follows the default branch" in Visitor(harness, "anna").html("/map")
+    assert "behind 1.2" in rita.html("/map")
+    assert "Vault" not in rita.html("/map") + str(rita.json("/map"))
