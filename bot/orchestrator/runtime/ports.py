@@ -9,6 +9,7 @@ from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.frozen import dataclass, field
 from bot.github.own.rival_detector import RivalDetector
+from bot.github.pacer import Pacer
 from bot.github.port import GitHub
 from bot.log.history import HistoryReader
 from bot.log.port import Log
@@ -66,4 +67,6 @@ class Ports:
     """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    pacer: Pacer = field(default_factory=Pacer)
+    """The count of the calls to GitHub, for operations that cause hundreds of them."""
     job_board: JobBoard = field(default_factory=JobBoard)
