@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from typing import Any
 
 from bot.errors import Outage
-from bot.github.port import Call, Outcome
+from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 
 MAX_READERS_AT_ONCE = 20
 """GitHub allows 100 requests at once, for all programs of a user."""
@@ -33,6 +33,17 @@ class ReadRound:
         if call not in self._outcomes:
             self._outcomes[call] = await self.send_afresh(call)
         return self._outcomes[call]
+
+    def list_failed_calls(self) -> list[Call]:
+        """List the reads that got no answer, or an error of GitHub's own."""
+        return [
+            call
+            for call, outcome in self._outcomes.items()
+            if isinstance(outcome, NoAnswer) or (isinstance(outcome, GitHubAnswer) and outcome.status >= 500)
+        ]
+
+    def forget(self, call: Call) -> None:
+        del self._outcomes[call]
 
     async def read_ahead(self, readers: Sequence[Reader]) -> None:
         """Run ``readers``, which use this round, side by side, so that the answers are there when they are needed."""

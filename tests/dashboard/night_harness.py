@@ -40,6 +40,8 @@ class Work:
     summary: str = "Done, with a test."
     check: EarlierTestsCheck = SOUND
     findings: tuple[ReviewFinding, ...] = ()
+    diff_digest: str = ""
+    tests: tuple[str, ...] = ("make test",)
 
 
 class NightHarness(PlanHarness):
@@ -48,10 +50,10 @@ class NightHarness(PlanHarness):
     The first of ``works`` must be in the repository ``API``. ``path`` is the address of the review.
     """
 
-    def __init__(self, works, policy=MERGE_ENABLED_POLICY):
+    def __init__(self, works, policy=MERGE_ENABLED_POLICY, store=None):
         self.first_work = works[0]
         self.works = {}
-        super().__init__(policy=policy, store=build_store())
+        super().__init__(policy=policy, store=store or build_store())
         self.issues += [self.open_issue(work) for work in works[1:]]
         self.path = f"/review/gerivdb/{self.plan.replace('#', '/')}"
 
@@ -79,8 +81,8 @@ class NightHarness(PlanHarness):
             branch=job.joint.branch,
             commit=branch.head,
             summary=work.summary,
-            tests=("make test",),
-            proof=CommitProof(work.check, "41 passed in 0.52s", review),
+            tests=work.tests,
+            proof=CommitProof(work.check, "41 passed in 0.52s", review, diff_digest=work.diff_digest),
         )
         self.end(
             job,

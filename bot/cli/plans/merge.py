@@ -28,6 +28,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import (
     MAX_DETAILED_PULLS,
     MERGING_OFF_MESSAGE,
+    UNREADABLE_STAGE,
     ListMerge,
     MergeList,
     MergeListRow,
@@ -321,7 +322,8 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
 def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -> int:
     """Print the result of the command, and return exit code 0 if all requested pull requests are merged, else 1."""
     requested = final_state.request
-    is_complete = all(row.stage == MergeStage.MERGED for row in requested)
+    has_unreadable = any(row.stage == UNREADABLE_STAGE for row in merge_list.left_out)
+    is_complete = not has_unreadable and all(row.stage == MergeStage.MERGED for row in requested)
     result = {
         "ok": is_complete,
         "item": merge_list.item,
@@ -333,7 +335,7 @@ def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -
         "summary": asdict(final_state.summary) if final_state.summary else None,
     }
     lines = [message, *describe_summary(final_state)]
-    if len(requested) > MAX_DETAILED_PULLS:  # What was said of them has scrolled away.
+    if has_unreadable or len(requested) > MAX_DETAILED_PULLS:
         unmerged = [row for row in requested if row.stage != MergeStage.MERGED]
         lines += _describe_notes([*unmerged, *merge_list.left_out], "Not merged: ")
     show_result(result, lines)

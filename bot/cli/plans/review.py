@@ -35,6 +35,7 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
+from bot.text.equal_diffs import group_equal
 from bot.vocabulary import IssueId
 
 CHECKS_TIMEOUT_SECONDS = 15
@@ -120,6 +121,11 @@ def _show_verdicts(review: Review, result: Verdict) -> None:
 
 
 def _show_work_left_out(review: Review) -> None:
+    if review.needed_no_change:
+        print_safe_text("\nNeeded no change:")
+    for alike in group_equal(review.needed_no_change, lambda issue: (issue.agent_reason,)):
+        quote = (f"    > {line}" for line in alike[0].agent_reason.splitlines())
+        print_safe_text("\n".join((f"  {', '.join(issue.item.name for issue in alike)}", *quote)))
     if review.dropped:
         print_safe_text("\nDropped:")
     for item in review.dropped:

@@ -45,12 +45,14 @@ async def build_overview(
     has_unread_pull = any(issue.has_unread_pull for issue in review.missing)
     stage = describe_plan_stage(plan, StageFinder(audience, viewer.live), state.policy.language)
     issues = sorted(find_contained_work(plan, audience.work))
+    done = (name_item(issue, audience) for issue in issues if is_done(issue, state))
+    needless = {issue.item for issue in review.needed_no_change}
     work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
         merge=describe_outlook(plan, rows, judged, audience, has_unread_pull=has_unread_pull),
         headline=stage.headline if stage else "",
         verdict_groups=group_verdicts(row for row in review.verdicts if row.item not in review.dropped),
-        finished=[name_item(issue, audience) for issue in issues if is_done(issue, state)],
+        finished=[item for item in done if item not in needless],
         work_usage=work_usage,
         review_usage=review_usage,
     )

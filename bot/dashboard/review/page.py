@@ -83,6 +83,9 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     for decision in review.decisions:
         decision.agent_decision = reveal_hidden_characters(decision.agent_decision)
     review.unchanged = [await _add_question(issue, viewer) for issue in review.unchanged]
+    for issue in review.needed_no_change:
+        may_read = await may_read_code(find_named_item(issue.item, viewer).repo, viewer)
+        issue.agent_reason = reveal_hidden_characters(issue.agent_reason) if may_read else ""
     if review.plan_review:
         review.plan_review = await fit_plan_review(review.plan_review, plan, viewer)
     fetches = []

@@ -9,6 +9,7 @@ from bot.features.checks.review_data import (
     PassConditions,
     PullReview,
     SiblingCommit,
+    UnchangedIssue,
     VerdictRow,
 )
 from bot.features.claims.full_texts import read_full_text
@@ -22,11 +23,13 @@ from bot.features.runs.verdicts.wording import (
     word_verdict,
 )
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.vocabulary import IssueId, Language, TextId
+from bot.work.plan import find_contained_work
 
 
 def describe_issue(
@@ -62,6 +65,15 @@ def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
     """List the verdict of each issue, the most doubtful first, and otherwise in merge order."""
     rows = (VerdictRow(issue.item, pull.item, issue.verdict) for pull in pulls for issue in pull.issues)
     return sorted(rows, key=lambda row: row.verdict.result.rank)
+
+
+def describe_needless_issues(plan: IssueId, audience: Audience) -> dict[IssueId, UnchangedIssue]:
+    """Describe the issues of ``plan`` that are done since their repositories needed no change."""
+    return {
+        issue: UnchangedIssue(name_item(issue, audience), read_text(report.text, audience))
+        for issue in sorted(find_contained_work(plan, audience.work))
+        if (report := find_accepted_no_change(issue, audience.state))
+    }
 
 
 def _describe_delivery(

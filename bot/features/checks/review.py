@@ -6,7 +6,14 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 from collections.abc import Sequence
 
 from bot.features.checks.conversation import describe_conversation
-from bot.features.checks.issue_review import describe_issue, describe_test_result, list_verdicts, name_item, read_text
+from bot.features.checks.issue_review import (
+    describe_issue,
+    describe_needless_issues,
+    describe_test_result,
+    list_verdicts,
+    name_item,
+    read_text,
+)
 from bot.features.checks.pin_review import describe_pins
 from bot.features.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.checks.review_data import (
@@ -75,6 +82,8 @@ def describe_review(
     heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
     covered = {*heads}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
+    needless = describe_needless_issues(plan, audience)
+    covered.update(needless)
     work = audience.work
     missing = [
         item
@@ -104,6 +113,7 @@ def describe_review(
             UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
             for issue, question in unchanged.items()
         ],
+        needed_no_change=[*needless.values()],
         missing=[
             _describe_issue_without_pull(issue, audience, language, finder)
             for issue in missing

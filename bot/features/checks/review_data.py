@@ -253,6 +253,8 @@ class Review:
     conversation: Conversation
     decisions: list[AgentDecision]
     unchanged: Sequence[UnchangedIssue]
+    needed_no_change: list[UnchangedIssue]
+    """Unlike ``unchanged``, these need no confirmation."""
     missing: list[MissingIssue]
     dropped: list[NamedItem]
     lines_without_issue: list[str]

@@ -7,6 +7,8 @@ from bot.api.arguments import JsonObject
 from bot.frozen import dataclass
 from bot.record.merge_tests import MergeTestOffer
 
+UNREADABLE_STAGE = "unreadable"
+"""The stage of a row that is left out since GitHub keeps failing."""
 MAX_DETAILED_PULLS = 6
 """A longer list of a merge gives the order first, and then each remark once."""
 MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."

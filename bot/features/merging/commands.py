@@ -4,7 +4,8 @@ A comment names no commit, so the command applies only to commits that are older
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from functools import partial
 
 from bot.api.comments import is_by_person
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
@@ -18,6 +19,7 @@ from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.merging.outages import read_without_failing_repos
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
@@ -70,7 +72,7 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.text.mentions import ItemMention
-from bot.vocabulary import Instant, IssueId, Permission
+from bot.vocabulary import Instant, IssueId, Permission, RepoId
 
 CANCEL_OPTION = "cancel"
 DESPITE_CHECKS_OPTION = "despite-checks"
@@ -257,7 +259,25 @@ async def _fetch_listing_for_comment(
     if not await may_merge(comment.author, [item], state, send):
         return (MergeListed((), (), (), may_write=False),)
     audience = make_thread_audience(item, asked)
-    listing = await fetch_merge_listing(item, audience, send, comment.created_at)
+    read = partial(_read_listing, command=command, written=written, asked=asked, send=send, texts=texts)
+    return await read_without_failing_repos(item, audience, send, read)
+
+
+async def _read_listing(
+    unreadable: Collection[RepoId],
+    *,
+    command: Merge,
+    written: CommentWritten,
+    asked: GatherRequest,
+    send: ReadRound,
+    texts: list[Text],
+) -> tuple[MergeListed, ...]:
+    """Read what the comment would merge outside the ``unreadable`` repositories. Raises Outage."""
+    state = asked.state
+    item = written.item.id
+    comment = written.comment
+    audience = make_thread_audience(item, asked)
+    listing = await fetch_merge_listing(item, audience, send, comment.created_at, unreadable=unreadable)
     listing = await add_caveats(item, listing, audience, send, comment.created_at)
     asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
@@ -272,6 +292,7 @@ async def _fetch_listing_for_comment(
     shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
     caveats = (caveat for caveat in listing.caveats if audience.can_see_item(caveat.item))
     warnings = list_warning_keys(shown, caveats, state)
+    has_unseen_warning = bool(warnings and warnings - await fetch_shown_warnings(written, state, send))
     listed = MergeListed(
         pulls=pulls,
         left_out=listing.left_out,
@@ -280,7 +301,7 @@ async def _fetch_listing_for_comment(
         caveats=_store_cited_words(listing, item, asked, texts),
         is_merged=listing.is_merged,
         held=prediction.held,
-        has_unseen_warning=bool(warnings and warnings - await fetch_shown_warnings(written, state, send)),
+        has_unseen_warning=has_unseen_warning,
     )
     return (listed,)
 

@@ -42,7 +42,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
-from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
+from bot.vocabulary import FOREVER, Instant, IssueId, ItemState, RepoId
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +61,8 @@ class MergeListing:
     updatable: frozenset[IssueId] = frozenset()
     """Those of ``trusted`` whose base may require them to be up to date."""
     comments: CommentReport | None = None
+    unreadable: frozenset[RepoId] = frozenset()
+    """The repositories that are left out since GitHub keeps failing for them."""
 
     def get_cited_words(self, caveat: MergeCaveat) -> str:
         """Return the words of the comment that ``caveat`` is about, if any."""
@@ -101,7 +103,7 @@ class MergeListing:
 
 
 async def fetch_merge_listing(
-    item: IssueId, audience: Audience, send: Send, written_at: Instant = FOREVER
+    item: IssueId, audience: Audience, send: Send, written_at: Instant = FOREVER, *, unreadable: Collection[RepoId] = ()
 ) -> MergeListing:
     """Fetch what a merge of the pull request or plan ``item`` would take and leave out. Raises Outage.
 
@@ -111,11 +113,14 @@ async def fetch_merge_listing(
     open_pulls = find_open_pulls(item, audience)
     old_enough = find_open_pulls(item, audience, written_at)
     shown: dict[IssueId, MergeablePull] = {}
-    refused = {}
+    ordered = sort_for_merging(open_pulls, audience)
+    refused = _leave_out_unreadable(ordered, unreadable, audience)
     just_merged = []
     trusted = set()
     of_outsiders = set()
-    for pull in sort_for_merging(open_pulls, audience):
+    for pull in ordered:
+        if pull in refused:
+            continue
         remote_pull = await fetch_pull(pull, state, send)
         if remote_pull is not None and remote_pull.merged_at:
             just_merged.append(pull)
@@ -134,9 +139,10 @@ async def fetch_merge_listing(
         elif dropped := await fetch_dropped_issues(pull, remote_pull.head_commit, state, send):
             refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped))
     side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
-    selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls)
-    if just_closed := await _find_just_closed(selection, audience, send):
-        selection = select_pulls(shown, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
+    listed = [pull for pull in ordered if pull in shown or pull in refused]
+    selection = select_pulls(listed, audience, refused=refused, side_pulls=side_pulls)
+    if just_closed := await _find_just_closed(selection, unreadable, audience, send):
+        selection = select_pulls(listed, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     pulls = {pull: shown[pull] for pull in selection.taken}
     missing, is_merged = judge_completion(item, selection.taken, selection.left_out, audience, just_merged)
     updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
@@ -148,7 +154,21 @@ async def fetch_merge_listing(
         dependents=map_dependents([pull for pull in shown if pull not in of_outsiders], audience),
         trusted=frozenset(trusted),
         updatable=frozenset(updatable),
+        unreadable=frozenset(unreadable),
     )
+
+
+def _leave_out_unreadable(
+    pulls: Sequence[IssueId], unreadable: Collection[RepoId], audience: Audience
+) -> dict[IssueId, LeftOut]:
+    """Leave out the pull requests in ``unreadable``, and those that they need, whose merge may break them."""
+    if not unreadable:
+        return {}
+    left_out = {}
+    for pull, dependents in map_dependents(pulls, audience).items():
+        if failing := [other for other in (pull, *sorted(dependents)) if other.repo in unreadable]:
+            left_out[pull] = LeftOut(pull, OmissionReason.WAITS, unreadable=failing[0])
+    return left_out
 
 
 async def add_caveats(
@@ -157,7 +177,7 @@ async def add_caveats(
     """Return ``listing`` with the warnings about its pull requests. Raises Outage."""
     state = audience.state
     pulls = listing.pulls
-    comments = await fetch_comment_report(item, audience, send)
+    comments = await fetch_comment_report(item, audience, send, listing.unreadable)
     caveats = (
         *list_stored_caveats(pulls, state),
         *list_comment_caveats(comments),
@@ -177,7 +197,8 @@ def judge_completion(
 ) -> tuple[list[MergeCaveat], bool]:
     """Return a warning for each issue of ``item`` that ``taken`` lack, and whether all work is merged already."""
     parts = find_parts(item, audience, FOREVER)
-    missing = list_missing_issues(parts - {item}, [*taken, *just_merged], audience)
+    unreadable = (row.pull for row in left_out if row.unreadable)
+    missing = list_missing_issues(parts - {item}, [*taken, *just_merged, *unreadable], audience)
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     return missing, bool(has_merges or just_merged) and not (taken or left_out or missing)
 
@@ -199,10 +220,12 @@ async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, sen
     return True
 
 
-async def _find_just_closed(selection: MergeSelection, audience: Audience, send: Send) -> set[IssueId]:
+async def _find_just_closed(
+    selection: MergeSelection, unreadable: Collection[RepoId], audience: Audience, send: Send
+) -> set[IssueId]:
     """Find the obstacles of ``selection`` that were closed since ecos last read them. Raises Outage."""
     return {
         obstacle
         for obstacle in sorted(selection.obstacles)
-        if not await is_any_obstacle_unmet([obstacle], audience.state, send)
+        if obstacle.repo not in unreadable and not await is_any_obstacle_unmet([obstacle], audience.state, send)
     }

@@ -91,7 +91,8 @@ async def fetch_prediction(
             await reader.read(pull, Reading.CHECKS)
 
     own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
-    pulls = [pull for pull in merge.pulls if is_thorough or pull in own_pulls]
+    readable = (pull for pull in merge.pulls if pull.repo not in listing.unreadable)
+    pulls = [pull for pull in readable if is_thorough or pull in own_pulls]
     if pulls and pulls[0] in listing.pulls:  # Readers side by side would each ask for the App's rights.
         await reader.read(pulls[0], Reading.RIGHTS)
     await reads.read_ahead([partial(read_facts, pull) for pull in pulls])

@@ -28,6 +28,8 @@ class LeftOut:
     """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
     dropped: tuple[IssueId, ...] = ()
     """The dropped issues whose work it still has."""
+    unreadable: IssueId | None = None
+    """The pull request for which GitHub keeps failing: this one, or one that depends on it."""
 
 
 @dataclass(frozen=True, slots=True)

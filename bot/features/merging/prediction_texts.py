@@ -23,7 +23,7 @@ def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience
     """Arrange the pull requests of a plan, or those around a pull request, as ``prediction`` says."""
     order = compute_merge_order_around(item, audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
-    refused = [row for row in prediction.left_out if row.why is not OmissionReason.WAITS]
+    refused = [row for row in prediction.left_out if row.why is not OmissionReason.WAITS or row.unreadable]
     remarks = {row.pull: explain_omission(row, audience, language, "") for row in refused}
     if is_pull(item, audience):
         listed = [step.item for step in order.free if step.item not in remarks]

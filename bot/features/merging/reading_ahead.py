@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from functools import partial
 
+from bot.errors import Outage
 from bot.features.merging.candidate import MergeCandidate
 from bot.features.merging.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_checks
 from bot.features.merging.dropped_work import fetch_dropped_issues
@@ -20,12 +21,16 @@ from bot.vocabulary import FOREVER, IssueId
 async def read_ahead_for_listing(
     pulls: Sequence[IssueId], state: State, reads: ReadRound, *, with_caveats: bool = True
 ) -> None:
-    """Fetch what is needed to list ``pulls``. Raises Outage."""
+    """Fetch what is needed to list ``pulls``."""
     await reads.read_ahead([partial(fetch_pull, pull, state, reads) for pull in pulls])
     readers: list[Reader] = []
     for pull in pulls:
         remote = find_remote_repository(pull.repo, state, reads)
-        if remote and (remote_pull := await remote.fetch_pull(pull.number)):
+        try:
+            remote_pull = await fetch_pull(pull, state, reads)
+        except Outage:
+            continue
+        if remote and remote_pull:
             readers += (
                 partial(remote.may_write, to_actor(remote_pull.user)),
                 partial(remote.is_protected, remote_pull.base_name),

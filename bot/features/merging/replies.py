@@ -6,6 +6,7 @@ from typing import ClassVar
 
 from bot.features.merging.arguments import MAX_DETAILED_PULLS
 from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.outages import is_landing_overdue
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.progress.summary import summarize_merge
@@ -346,6 +347,8 @@ def say_how_to_close(plan: IssueId, audience: Audience) -> str:
 def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
     harm = describe_harm(pinned.pull, audience, audience.language)
     remark = harm or explain_merged_gap(pinned, audience, audience.language)
+    if not remark and is_landing_overdue(pinned.pull, audience):
+        remark = TEXTS[audience.language].landing_unread()
     reader = PinReader(audience, audience.language)
     pins = (describe_moved_pins(pinned.pull, reader), describe_old_pins(pinned.pull, reader))
     return "\n  - ".join((remark or "", *filter(None, pins)))

@@ -199,6 +199,9 @@ def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Ma
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
+    if row.unreadable:
+        is_named = row.unreadable != row.pull and audience.can_see_item(row.unreadable)
+        return TEXTS[language].unreadable(dependent=audience.render_item_link(row.unreadable) if is_named else "")
     if _is_revert_due(row, audience):
         wait = explain_untaken_job(row.pull, audience, language)
         return wait or TEXTS[language].omission(why="dropping", names="", command="")

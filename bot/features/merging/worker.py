@@ -15,6 +15,13 @@ from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue, MergeWaitChanged
 from bot.features.merging.late_updates import LateUpdateFinder
+from bot.features.merging.outages import (
+    MAX_FAILING_TIME,
+    FailureTracker,
+    find_culprit,
+    is_landing_overdue,
+    select_called_repos,
+)
 from bot.features.merging.reading_ahead import read_ahead_for_verdicts
 from bot.features.merging.stored_facts import collect_stored_facts
 from bot.features.merging.write import is_merge_under_way, list_pending_merges
@@ -32,7 +39,7 @@ from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId, RepoId
 
 MIN_POLL_INTERVAL_MS = 2_000
 """The time between two polls right after a request has changed."""
@@ -54,15 +61,18 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(REPAIRS.of, changed)
         context.watch_state(lambda state: state.head_commits, changed)
         late_updates = LateUpdateFinder()
+        trackers: dict[tuple[IssueId, Index], FailureTracker] = {}
         pause = MIN_POLL_INTERVAL_MS
         while True:
             looked_at = context.now
             requests = MERGE_REQUESTS.of(context.state)
             tests = PULL_TESTS.of(context.state)
             unfinished = sorted(item for item in requests if not requests[item].is_reported)
-            for item in unfinished:
+            keys = ((item, requests[item].entry) for item in unfinished)
+            trackers = {key: trackers.get(key) or FailureTracker() for key in keys}
+            for (item, _), failures in trackers.items():
                 try:
-                    await _advance_request(item, context)
+                    await _advance_request(item, failures, context)
                 except Outage as outage:
                     _warn_of_outage(outage, context)
             is_idle = await _log_late_updates(late_updates, context) and not unfinished
@@ -99,20 +109,20 @@ async def _log_late_updates(finder: LateUpdateFinder, context: WorkerContext) ->
     return True
 
 
-async def _advance_request(item: IssueId, context: WorkerContext) -> None:
+async def _advance_request(item: IssueId, failures: FailureTracker, context: WorkerContext) -> None:
     """Log the next step of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or context.is_upgrading or is_merge_under_way(item, state):
         return
     if not request.waiting_pulls:
-        if not has_unread_landing(item, state):
+        if not has_unread_landing(item, state, since=Instant(context.now - MAX_FAILING_TIME)):
             await _log_step(MergeReportDue(item), context)
         return
     # The first look at a new default branch takes a moment, and would outdate this round.
     is_landing = has_unread_landing(item, state, since=Instant(context.now - MIN_POLL_INTERVAL_MS))
     if not (is_landing or _is_other_merge_under_way(request, state)):
-        await _judge_waiting_pulls(item, request, context)
+        await _judge_waiting_pulls(item, request, failures, context)
 
 
 def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
@@ -127,7 +137,9 @@ async def _log_step(step: MergeStepDue | MergeWaitChanged | MergeReportDue, cont
     await context.wait_for_decision(cause)
 
 
-async def _judge_waiting_pulls(item: IssueId, request: MergeRequest, context: WorkerContext) -> None:
+async def _judge_waiting_pulls(
+    item: IssueId, request: MergeRequest, failures: FailureTracker, context: WorkerContext
+) -> None:
     """Judge the waiting pull requests in order, and log the step of the first one that need not wait.
 
     For those before it, log what they wait for if that has changed. Raises Outage.
@@ -139,17 +151,31 @@ async def _judge_waiting_pulls(item: IssueId, request: MergeRequest, context: Wo
     if not (is_over or _has_caught_up(item, request, context)):
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
+    unread = set() if is_over else _find_unread_repos(request, audience, context)
     candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
+    candidates.sort(key=lambda candidate: failures.is_failing(candidate.pinned.pull))
     reads = ReadRound(context.send, context.scheduler.run_concurrently)
     await read_ahead_for_verdicts(_select_next_to_merge(candidates), reads)
-    reader = FactReader(collect_stored_facts(request, audience, context.now), audience, reads)
+    merge = collect_stored_facts(request, audience, context.now)
+    reader = FactReader(merge, audience, reads)
     # Drafts come first, since their checks may start only when they are ready.
-    for candidate in sorted(candidates, key=lambda candidate: bool(candidate.pinned.ready_at)):
+    for candidate in sorted(
+        candidates, key=lambda row: bool(row.pinned.ready_at) or failures.is_failing(row.pinned.pull)
+    ):
         pinned = candidate.pinned
+        culprit = find_culprit(pinned.pull, merge, unread)
+        verdict = None
         try:
-            verdict = await reader.fetch_verdict(pinned.pull)
+            verdict = None if culprit else await reader.fetch_verdict(pinned.pull)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
+            failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
+            culprit = find_culprit(pinned.pull, merge, failing)
+        if culprit:
+            verdict = await failures.judge_failure(candidate, culprit, reads)
+        else:
+            failures.forget(pinned.pull)
+        if verdict is None:
             continue
         if is_inherited and not isinstance(verdict, Merged):
             verdict = Hold(MergeStage.MOVED)
@@ -159,6 +185,14 @@ async def _judge_waiting_pulls(item: IssueId, request: MergeRequest, context: Wo
             return
         if verdict.note != pinned.note:
             await _log_step(MergeWaitChanged(item, request.at, pinned.pull, verdict.note), context)
+
+
+def _find_unread_repos(request: MergeRequest, audience: Audience, context: WorkerContext) -> set[RepoId]:
+    """Find the repositories of ``request`` that polling cannot read, or whose default branch GitHub does not show."""
+    repos = {pinned.pull.repo for pinned in request.pulls if is_landing_overdue(pinned.pull, audience)}
+    if context.contact.is_polling_only:
+        repos |= {pinned.pull.repo for pinned in request.waiting_pulls} & context.contact.poll_failures.keys()
+    return repos
 
 
 def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandidate]:
@@ -190,8 +224,9 @@ def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeSte
 
 def _has_caught_up(item: IssueId, request: MergeRequest, context: WorkerContext) -> bool:
     """Return whether ecos has read what was written while it was not running, such as a cancellation or a
-    dependency.
+    dependency. A repository whose poll fails holds only what needs it, unless it has the request's thread.
     """
-    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
+    repos = {pinned.pull.repo for pinned in request.waiting_pulls} - context.contact.poll_failures.keys()
+    repos.add(item.repo)
     known_repos = [repo for repo in repos if repo in context.state.repositories]
     return all(context.has_polled_until(Instant(0), repo) for repo in known_repos)

@@ -23,6 +23,7 @@ from bot.features.merging.candidate import (
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.landing_facts import store_landing
+from bot.features.merging.outages import find_culprit, judge_lasting_failure, select_called_repos
 from bot.features.merging.reading_ahead import read_ahead_for_verdicts
 from bot.features.merging.remote_repository import RemoteRepository
 from bot.features.merging.sending import (
@@ -126,6 +127,8 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         send_step = await _prepare_step(action, candidate, remote)
         verdict = await _judge_again(candidate, reads)
     except Outage as outage:
+        if reads.list_failed_calls() and (stop := await _stop_if_failing_alone(task, candidate, reads)):
+            return stop
         retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
     if isinstance(verdict, Merged):
@@ -141,10 +144,25 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if send_step is None or not (action.is_draft or verdict == expected):
         return NOTHING_SENT
     if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
-        return NOTHING_SENT
+        stop = await _stop_if_failing_alone(task, candidate, reads) if task.tries.uncertain else None
+        return stop or NOTHING_SENT
     if _has_pause(times_since_last_look, MAX_PAUSE_AFTER_LAST_LOOK):
         return NOTHING_SENT
     return await send_step(task)
+
+
+async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, reads: ReadRound) -> WriteResult | None:
+    """End a step that keeps failing while GitHub answers for others, since they all wait behind it."""
+    assert isinstance(task.action, MergePull), "no other action is written here"
+    has_lasted = task.tries.postponed > 1 and candidate.now - task.action.judged_at > MAX_PAUSE_BEFORE_WRITE
+    if not has_lasted or candidate.pinned.stage is not MergeStage.WAITING:
+        return None
+    state = candidate.audience.state
+    failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
+    merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
+    culprit = find_culprit(candidate.pinned.pull, merge, failing) or candidate.pinned.pull
+    stop = await judge_lasting_failure(candidate, culprit, reads)
+    return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
 
 
 async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> Verdict:

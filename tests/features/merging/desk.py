@@ -14,7 +14,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import RepoName
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
-from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 REPOSITORIES = ("DevTools", "FLUENCE", "WAZAA")
@@ -22,13 +22,13 @@ PULLS = FIRST, SECOND, THIRD = "DevTools#900", "FLUENCE#900", "WAZAA#900"
 MERGE_ENABLED_POLICY = replace(build_test_policy(merge=True), agents=AGENTS)
 
 
-def build_store(contents="write", **settings):
+def build_store(contents="write", story=ECOSYSTEM, **settings):
     """Return a simulated GitHub store that is prepared for merging.
 
     The App has the permission ``contents`` on repository contents, each person has a token, and each
     repository has ``settings``.
     """
-    store = build_seeded_store()
+    store = build_seeded_store(story)
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     repositories = {key: replace(repo, **settings) for key, repo in store.repositories.items()}
     permissions = {**store.app.permissions, "contents": contents}

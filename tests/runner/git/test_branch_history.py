@@ -6,6 +6,7 @@ import pytest
 
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.change import read_change
+from bot.runner.git.diff import read_diff_digest
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_fresh
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.earlier_tests.tree import build_earlier_commit
@@ -163,3 +164,27 @@ async def test_conflict_that_is_resolved_by_keeping_the_file_is_work_and_no_clea
 
     changes = await work.collect_changes()
     assert (changes.edited, changes.findings) == (True, {})
+
+
+async def test_digest_of_a_diff_ignores_only_line_numbers_and_distant_lines(tmp_path):
+    history = History(tmp_path)
+    ranges = []
+
+    def change(old, new, path="file", mode="-x"):
+        base = history.commit({path: old, "count": str(len(ranges))})
+        (history.origin.person / path).write_bytes(new.encode())
+        history.git("add", f"--chmod={mode}", path)
+        history.git("commit", "-m", "Change")
+        ranges.append((base, history.git("rev-parse", "HEAD")))
+
+    change("0\n1\n2\n3\n4\n", "0\n1\n2\n3\n5\n")
+    for new in ("5\n", "5", "5\r\n", " 5\n", "\0a", "\0b"):
+        change("1\n2\n3\n4\n", f"1\n2\n3\n{new}")
+    change("9\n2\n3\n4\n", "9\n2\n3\n5\n")
+    change("1\n2\n3\n4\n", "1\n2\n3\n5\n", path="other")
+    change("1\n2\n3\n4\n", "1\n2\n3\n5\n", mode="+x")
+    await history.fetch(ranges[-1][1], ranges[0][0])
+
+    shifted, *digests = [await read_diff_digest(history.clone.git, *ends) for ends in ranges]
+    assert shifted == digests[0]
+    assert len({*digests}) == len(digests)

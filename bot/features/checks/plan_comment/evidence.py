@@ -7,7 +7,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from textwrap import indent
 from typing import NamedTuple
 
-from bot.features.checks.issue_review import describe_issue, read_text
+from bot.features.checks.issue_review import describe_issue, describe_needless_issues, read_text
 from bot.features.checks.rendering import find_head_commit
 from bot.features.checks.review_data import IssueReview
 from bot.features.checks.review_groups import find_equal_diffs, keep_doubts, make_verdict_key
@@ -98,6 +98,8 @@ class PlanEvidence:
         yield render_section(say.decisions(), [*self._list_decisions()], audience)
         yield render_section(say.conversation(), [*self._list_conversation()], audience)
         yield self._render_verdicts(Verdict.NOTHING_FOUND)
+        if needless := describe_needless_issues(self._item, audience):
+            yield say.no_change(names=render_item_names([*needless], audience))
         yield "" if has_findings else self._render_plan_review()
 
     def _list_works(self, pull: IssueId) -> Iterator[_Work]:

@@ -1,6 +1,6 @@
 """Reports which comments on the work of a plan or a pull request have reached no agent."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from bot.features.merging.comments.fetching import ThreadFetcher
 from bot.features.merging.comments.rule import (
@@ -20,7 +20,7 @@ from bot.state.feature_tables.repairs import list_open_repair_requests, takes_re
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses
-from bot.vocabulary import CommentId, Index, Instant, IssueId
+from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoId
 
 MAX_SHOWN_CHARS = 2_000
 
@@ -55,10 +55,14 @@ class CommentReport:
         return [comment for comment in self.comments if comment.is_unanswered]
 
 
-async def fetch_comment_report(item: IssueId, audience: Audience, reads: ReadRound) -> CommentReport:
-    """Judge the comments on the work of ``item``. Raises Outage."""
+async def fetch_comment_report(
+    item: IssueId, audience: Audience, reads: ReadRound, unreadable: Collection[RepoId] = ()
+) -> CommentReport:
+    """Judge the comments on the work of ``item``, without that in ``unreadable``. Raises Outage."""
     state = audience.state
-    threads = list_threads(item, audience)
+    threads = [
+        thread for thread in list_threads(item, audience) if thread.item == item or thread.item.repo not in unreadable
+    ]
     fetcher = ThreadFetcher(state, reads)
     await fetcher.fetch_threads(threads)
     judged: list[JudgedComment] = []

@@ -14,6 +14,7 @@ from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import (
     MERGING_OFF_MESSAGE,
+    UNREADABLE_STAGE,
     CheckSummary,
     JudgeChecks,
     JudgedChecks,
@@ -30,6 +31,7 @@ from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waiv
 from bot.features.merging.comments.report import fetch_comment_report
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.merging.outages import read_without_failing_repos
 from bot.features.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction import fetch_prediction
@@ -175,16 +177,16 @@ def describe_merge(
     request = MERGE_REQUESTS.of(state).get(item)
     reader = PinReader(audience, language, readable)
     requested = _describe_request(request, reader, command) if request else ()
-    is_running = (
-        bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or has_unread_landing(item, state)
-    )
+    is_landing = request is not None and not request.is_reported and has_unread_landing(item, state)
+    is_running = bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or is_landing
     conflicts = {held.pull: held for held in prediction.held if held.stage is MergeStage.CONFLICT} if prediction else {}
     left_out = []
     for row in listing.left_out:
         note = explain_omission(row, audience, language, command)
         if conflict := conflicts.get(row.pull):
             note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
-        left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, note=note))
+        stage = UNREADABLE_STAGE if row.unreadable else ""
+        left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, stage, note))
     caveats = [caveat for caveat in listing.caveats if audience.can_see_item(caveat.item)]
     warnings = [
         replace(
@@ -267,7 +269,12 @@ async def request_merge(
         raise UserMistake(STANDS_BACK_MESSAGE)
     reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_caveats=False)
-    listing = await fetch_merge_listing(item, audience, reads)
+    listing = await read_without_failing_repos(
+        item, audience, reads, lambda unreadable: fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+    )
+    failing = {str(get_issue_ref(state, row.unreadable)) for row in listing.left_out if row.unreadable}
+    if names := ", ".join(shown.item for shown in arguments.pulls if shown.item in failing):
+        raise Outage(f"GitHub has begun to fail for {names}. Ask again to merge the others")
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     listed = listing.pin_pulls(state, offers, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
     current = {ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned for pinned in listed}
@@ -329,8 +336,13 @@ async def fetch_judged_listing(
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
     reads = _start_round(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
-    listing = await add_caveats(item, await fetch_merge_listing(item, audience, reads), audience, reads)
-    return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
+
+    async def read(unreadable: Collection[RepoId]) -> JudgedListing:
+        listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+        listing = await add_caveats(item, listing, audience, reads)
+        return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
+
+    return await read_without_failing_repos(item, audience, reads, read)
 
 
 def _start_round(send: Send) -> ReadRound:
