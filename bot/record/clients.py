@@ -102,6 +102,18 @@ class AgentAttemptEnding(StrEnum):
     """The push failed, or the pull request could not be opened."""
 
 
+FAILURES_OF_WORK = frozenset(
+    {
+        AgentAttemptEnding.NO_CHANGE,
+        AgentAttemptEnding.TESTS_FAILED,
+        AgentAttemptEnding.REFUSED,
+        AgentAttemptEnding.CRASHED,
+        AgentAttemptEnding.SILENT,
+        AgentAttemptEnding.LOOPED,
+        AgentAttemptEnding.LIMIT,
+    }
+)
+"""The endings in which an agent or a script has had its chance, and left nothing to publish."""
 BASE_FAULTS = frozenset({AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.BASE_FAILED})
 """The failures that occur even without an agent, on the branch that the work builds on."""
 MACHINE_FAULTS = BASE_FAULTS | {

@@ -104,7 +104,9 @@ class AgentRunner:
     def change_profile(self, profile: AgentLaunchProfile, work_request: runs.Next) -> None:
         """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
         self._parts = dataclasses.replace(self._parts, profile=profile)
-        self._work_request = replace(self._work_request, skills=work_request.skills, limits=work_request.limits)
+        self._work_request = replace(
+            self._work_request, skills=work_request.skills, limits=work_request.limits, is_script=work_request.is_script
+        )
         self._watch_bases()
         self._dollar_warnings.clear()
 

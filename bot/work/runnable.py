@@ -1,6 +1,6 @@
 """Finds the issues that agents get when a person asks to run an issue or a plan."""
 
-from bot.state.feature_tables.run_requests import is_run_requested
+from bot.state.feature_tables.run_requests import find_script, is_run_requested
 from bot.vocabulary import IssueId
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
@@ -35,4 +35,5 @@ def list_issues_to_request(item: IssueId, work: WorkModel) -> list[IssueId]:
         for issue in list_issues_to_run(item, work)
         if work.get_status(issue) in (WorkStatus.READY, WorkStatus.BLOCKED)
         and not is_run_requested(issue, "", work.state)
+        and not find_script(issue, work.state)
     ]

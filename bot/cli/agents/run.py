@@ -5,8 +5,8 @@ Its subcommands are in ``run_control.py`` and ``run_tests.py``.
 
 import asyncio
 import sys
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import ExitStack, suppress
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager, ExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -152,7 +152,18 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
 
 async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfile) -> None:
     """Run agents as ``ecos run --agent PROFILE`` does, but in the running event loop, until Ctrl-C."""
-    await _run_agents(environment, Options(**run_command.make_context("run", []).params), profile)
+    await _run_agents(environment, _build_default_options(), profile)
+
+
+def open_side_runner(
+    environment: Mapping[str, str], profile: AgentLaunchProfile
+) -> AbstractAsyncContextManager[AgentRunner]:
+    """Open a runner that leaves the screen and Ctrl-C to another part of the process."""
+    return _open_runner(environment, _build_default_options(), profile)
+
+
+def _build_default_options() -> Options:
+    return Options(**run_command.make_context("run", []).params)
 
 
 class _WorkRequestFields(TypedDict):
@@ -162,6 +173,7 @@ class _WorkRequestFields(TypedDict):
     runner: str
     skills: list[str]
     limits: dict[str, float]
+    is_script: bool
     together: NotRequired[bool | None]
     plan: NotRequired[str]
     issue: NotRequired[str]
@@ -175,6 +187,7 @@ def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str)
         "runner": runner,
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
+        "is_script": profile.script,
     }
 
 
@@ -212,6 +225,22 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
 
 async def _run_agents(environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile) -> int:
     """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
+    async with (
+        _open_runner(environment, options, profile) as runner,
+        show_slot_table(runner),
+        stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
+    ):
+        stopped = await _run_until_stopped(runner)
+    if stopped:
+        return EXIT_INTERRUPTED if options.once else EXIT_OK
+    return EXIT_FAILED if runner.fault_count else EXIT_OK
+
+
+@asynccontextmanager
+async def _open_runner(
+    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
+) -> AsyncIterator[AgentRunner]:
+    """Yield a runner that the bot knows, and that follows the changes of its profile."""
     folder = locate_runner_folder(environment, options.folder)
     with suppress(OSError):  # The error is reported when the runner reserves its name there.
         folder = folder.create()
@@ -234,20 +263,13 @@ async def _run_agents(environment: Mapping[str, str], options: Options, profile:
             request = await _build_work_request(parts, options, name)
             if request.plan and options.together is not None:
                 await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))
-            if not _has_agent_token(environment):
+            if not (_has_agent_token(environment) or profile.script):
                 await request_work(parts, request)
             runner = AgentRunner(parts, request, once=options.once)
             apply_profile = partial(_change_profile, runner, options, name)
-            async with (
-                show_slot_table(runner),
-                stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
-                # The saved settings may name the reviewer.
-                watch_profile(replace(parts, environment=environment), options.profiles, apply_profile),
-            ):
-                stopped = await _run_until_stopped(runner)
-    if stopped:
-        return EXIT_INTERRUPTED if options.once else EXIT_OK
-    return EXIT_FAILED if runner.fault_count else EXIT_OK
+            # The saved settings may name the reviewer.
+            async with watch_profile(replace(parts, environment=environment), options.profiles, apply_profile):
+                yield runner
 
 
 async def _run_until_stopped(runner: AgentRunner) -> bool:

@@ -6,6 +6,7 @@ from itertools import filterfalse
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_table
 from bot.features.split import comment
+from bot.features.split.names import abridge_repositories
 from bot.features.split.texts import TEXTS
 from bot.text.escape import format_code_block
 from bot.vocabulary import Language
@@ -13,7 +14,7 @@ from bot.vocabulary import Language
 _MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a proposal, together with its caption."""
 _ISSUE_BLOCK = re.compile(r"^(`{3,})text\n(?P<content>.*?)\n\1$", re.MULTILINE | re.DOTALL)
-_REPEATED_FIELD = re.compile(r"(?:repository|dépôt|needs|dépend de|lines|lignes):|[^:]*:$")
+_REPEATED_FIELD = re.compile(r"(?:repository|dépôt):[^,]*$|(?:needs|dépend de|lines|lignes):|[^:]*:$")
 """Matches a field of an issue's block that is in the table, that its passages include, or that is empty."""
 _ISSUE_CHECKLIST = re.compile(r"(?:^- \[[ x]\] N[0-9]+ .*\n)+", re.MULTILINE)
 
@@ -29,7 +30,7 @@ def show_draft(text: str) -> None:
     rows = [
         (
             f"{issue.key} (not ticked)" if issue.key in proposal.unticked else issue.key,
-            issue.repository,
+            abridge_repositories(issue.repository),
             ", ".join(issue.needs),
             collapse_whitespace(issue.title),
         )

@@ -31,11 +31,16 @@ class SplitOptions:
     agent: str
     yes: bool
     is_plan: bool = True
-    """False with ``--no-plan``."""
+    """False with ``--no-plan`` or ``--script``."""
+    script: str = ""
 
     @property
-    def agent_words(self) -> tuple[str, ...]:
+    def last_words(self) -> tuple[str, ...]:
         """The words with which the bot's ``split`` command must end."""
+        if self.script:
+            return "--script", self.script
+        if not self.is_plan:
+            return ("--no-plan",)
         return ("--agent", self.agent) if self.agent else ()
 
 
@@ -59,7 +64,7 @@ def split_file(environment: Mapping[str, str], words: Sequence[str], options: Sp
         keep_neighbours(preview.issue)
         if should_plan_again(environment, preview.issue, options):
             return request_split(environment, preview.issue, words[1:], options, source="the file's text")
-        retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:], *options.agent_words))
+        retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:], *options.last_words))
         message = (
             f"The file is unchanged, so nothing was written. `{retry_command}` proposes what its issue still lacks."
         )
@@ -86,12 +91,17 @@ def _read_neighbours(environment: Mapping[str, str], argument: str, file: FileNa
 
 
 def should_plan_again(environment: Mapping[str, str], item: str, options: SplitOptions) -> bool:
-    """Tell whether ``item`` has an unedited proposal from its outline, although a planner was or is asked for."""
+    """Tell whether ``item`` has an unedited proposal from its outline, although a planner was or is asked for.
+
+    So it is if the proposal was made with another choice of ``--no-plan`` or ``--script``.
+    """
+    wants_agent = options.agent not in ("", NO_AGENT)
     with open_ledger_view(environment) as ledger:
         return any(
-            draft.fault or options.agent not in ("", NO_AGENT)
+            (draft.is_plan, draft.script) != (options.is_plan, options.script)
+            or (draft.engine is DraftAuthorKind.TEMPLATE and (draft.fault or wants_agent))
             for draft in OPEN_DRAFTS.of(ledger.state).values()
-            if draft.purpose is DraftPurpose.SPLIT and draft.engine is DraftAuthorKind.TEMPLATE
+            if draft.purpose is DraftPurpose.SPLIT and draft.body
             if not (draft.edits or draft.edited_at)
             if str(get_issue_ref(ledger.state, draft.item)) == item
         )
@@ -107,10 +117,10 @@ def request_split(
     if_empty: str = "",
 ) -> CommandReply:
     """Have the master issue ``item`` split, which was just written from ``source``, and return the reply."""
-    words = ("split", item, *wish, *options.agent_words)
+    words = ("split", item, *wish, *options.last_words)
     reply = request_draft(environment, words, if_empty=if_empty)
     if not reply["ok"]:
-        retry_command = shell_join((get_program_name(), "split", item, *options.agent_words))
+        retry_command = shell_join((get_program_name(), "split", item, *options.last_words))
         note = f"{item} has {source}, but no new proposal. `{retry_command}` asks for one."
         reply["message"] = f"{reply['message']}\n\n{note}"
     return {**reply, "item": item}

@@ -1,7 +1,7 @@
 """``ecos split SENTENCE``: has the bot open a master issue for a typed text, and waits for the proposed split.
 
-It first says which repositories are meant, and lets the person confirm or change them. With ``--no-plan``, the
-text becomes one issue for an agent, so the checks of an approval come before that question.
+It first says which repositories are meant, and lets the person confirm or change them. With ``--no-plan`` and one
+repository, the text becomes one issue for an agent, so the checks of an approval come before that question.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -43,7 +43,9 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
     """
     text = clean_typed_text(words[0])
     wish = words[1:]
-    typed = TypedPlan(text, options.repositories, _find_checkout(environment), options.agent, options.is_plan)
+    typed = TypedPlan(
+        text, options.repositories, _find_checkout(environment), options.agent, options.is_plan, options.script
+    )
     confirmed = _agree_on_repositories(environment, typed, yes=options.yes)
     preview = confirmed.preview
     if not preview.is_plan:
@@ -140,7 +142,9 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
             f"No issue can be filed in {', '.join(preview.without_issues)}, whose readers differ from "
             f"those of {home}. Split that work separately."
         )
-    if preview.is_one_issue and others:
+    if preview.is_batch:
+        yield "Nobody plans: once you approve, each repository gets an issue with your text."
+    elif preview.is_one_issue and others:
         yield (
             f"There is no planner, so this becomes one issue, which changes only {home}. "
             f"To cover {', '.join(others)}, add --agent PROFILE, or split one sentence for each repository."
@@ -153,7 +157,7 @@ def _report_repetition(
     environment: Mapping[str, str], item: str, draft: str | None, options: SplitOptions
 ) -> CommandReply:
     """Say that ``item`` was made from the same text, and where its proposal waits."""
-    command = shell_join((get_program_name(), "split", item, *options.agent_words))
+    command = shell_join((get_program_name(), "split", item, *options.last_words))
     paragraphs = [f"{item} has this text already, so nothing was written."]
     if draft:
         paragraphs.append(describe_proposal_address(environment, draft))

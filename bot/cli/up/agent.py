@@ -25,7 +25,7 @@ def find_installed_agents(environment: Mapping[str, str]) -> list[str]:
     """Return the profiles whose program is installed, the user's own first. Raises Misconfigured."""
     profiles = load_profiles(None, environment)
     names = dict.fromkeys((*list_user_profile_names(environment), *profiles))
-    return [name for name in names if _is_installed(profiles[name], environment)]
+    return [name for name in names if not profiles[name].script and _is_installed(profiles[name], environment)]
 
 
 def _is_installed(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> bool:

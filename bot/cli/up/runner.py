@@ -1,13 +1,15 @@
-"""Starts the runner of ``ecos up``."""
+"""Starts the runners of ``ecos up``."""
 
+import asyncio
 from collections.abc import Mapping
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 
 from bot.cli.agents.local_jobs import connect_as_operator
-from bot.cli.agents.run import run_profile
+from bot.cli.agents.run import open_side_runner, run_profile
 from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
-from bot.runner.agents.profiles import load_profile
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.runner.agents.profiles import load_profile, require_script
 from bot.runner.profiles.enrolment import enroll_profile
 
 
@@ -22,3 +24,20 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
             await enroll_profile(bot, used_profile, print_safe_text)
     # `ecos up` holds the wake lock itself, also without a runner.
     await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, profile)
+
+
+async def run_script(environment: Mapping[str, str], name: str) -> None:
+    """Run the script ``name`` of the user's profiles until this is cancelled, and then give its issues back.
+
+    Raises Misconfigured, UserMistake or Outage.
+    """
+    profile = require_script(await asyncio.to_thread(load_profile, name, None, environment))
+    async with open_side_runner(environment, profile) as runner:
+        task = asyncio.create_task(runner.run())
+        try:
+            await asyncio.shield(task)
+        except asyncio.CancelledError:
+            runner.stop()
+            with suppress(Misconfigured, UserMistake, Outage):
+                await task
+            raise

@@ -21,6 +21,7 @@ from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
+from bot.cli.up.scripts import ScriptRunners
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
@@ -67,9 +68,12 @@ async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str 
     address_file = get_dashboard_address_path(settings.data_dir)
     async with start_bot(settings) as replica:
         jobs = JobWorker(terminal.load_settings())
-        replica.bot.preflight.attach_machine(
-            LocalCommandEditor(terminal), jobs.wake, lambda line: print_with_time(terminal.redaction(line))
-        )
+
+        def tell(line: str) -> None:
+            print_with_time(terminal.redaction(line))
+
+        replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell)
+        scripts = ScriptRunners(terminal.load_settings(), lambda: replica.bot.calls.replica.state, tell)
         address = _format_sign_in_url(replica)
         write_private_file(address_file, f"{address}\n")
         if settings.dashboard and settings.dashboard.memory:
@@ -83,6 +87,7 @@ async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str 
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
             supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
+            supervisor.start_essential("scripts", scripts.run(agent)),
         ]
         try:
             async with stay_awake_for_work(terminal.load_settings(), has_message=messenger.has_message):

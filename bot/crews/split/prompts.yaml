@@ -109,7 +109,7 @@ planner:
 
     Each issue has:
     - key: N1, N2 and so on.
-    - repository: where its code or text belongs.
+    - repository: where its code or text belongs. For the same change in several, list them with commas.
     - title: what to do, in about 50 characters (at most {title}). If the project prescribes a form for commit subjects
       (see its AGENTS.md or CONTRIBUTING.md), use that form.
     - body: Markdown in the plan's language, about 100 words (at most {body} characters), to be understood without the plan. Say what the code does

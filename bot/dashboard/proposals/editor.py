@@ -10,7 +10,7 @@ from bot.features.split import comment
 from bot.features.split.editing import YES, list_editable_issues, read_fields
 from bot.features.split.names import list_destination_repos, resolve_repository_name
 from bot.features.split.passages.whole_plan import read_whole_plan
-from bot.features.split.texts import SplitMistake, render_split_problem
+from bot.features.split.texts import SplitMistake, render_mistake
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
@@ -46,6 +46,7 @@ class IssueCard:
     repository: str
     full_repository: str
     """The owner and name that ``repository`` stands for, or an empty text if that is unknown."""
+    script: str
     needs: str
     is_manual: bool
     passage_ranges: str
@@ -141,6 +142,7 @@ def _build_cards(text: str, plan_lines: Sequence[str], readers: Audience, typed:
             title=fields[f"{key}.title"],
             repository=fields[f"{key}.repository"],
             full_repository=_get_full_name(chosen_repo, readers) if chosen_repo else "",
+            script=fields[f"{key}.script"],
             needs=fields[f"{key}.needs"],
             is_manual=fields[f"{key}.manual"] == YES,
             passage_ranges=fields[f"{key}.passages"],
@@ -160,7 +162,7 @@ def _get_full_name(repo: RepoId, readers: Audience) -> str:
 def describe_mistakes(mistakes: Sequence[SplitMistake], readers: Audience) -> Iterator[Problem]:
     """Yield each mistake in the words of the reply that would refuse an approval."""
     for mistake in mistakes:
-        sentence = render_split_problem(mistake.key, mistake.what, mistake.item, readers, mistake.words)
+        sentence = render_mistake(mistake, readers)
         words = " ".join(strip_markdown(sentence).split())
         yield Problem(words.removeprefix(mistake.key).lstrip(",: "), mistake.key)
 

@@ -57,9 +57,6 @@ _REFUSAL_TEXTS = {
         "The issue would be public, and your text names a private repository. "
         "Leave the name out, or choose that repository too:"
     ),
-    FileRefusalReason.SEVERAL_REPOSITORIES: message(
-        "Without planning, an agent changes only one repository. Have it planned, or choose one of these:"
-    ),
     FileRefusalReason.ISSUE_TOO_LONG: message("This is too long for one issue. Shorten it, or have it planned."),
     FileRefusalReason.NO_WORK: SPLIT_REFUSAL_TEXTS[FileRefusalReason.NO_WORK],
     FileRefusalReason.TOO_MANY_ISSUES: SPLIT_REFUSAL_TEXTS[FileRefusalReason.TOO_MANY_ISSUES],
@@ -125,13 +122,14 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
     home = preview.repositories[0]
     if not (await viewer.role(file.target)).is_at_least(REQUIRED_PERMISSION):
         raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write rights", home)
-    if not typed.is_plan:
+    if not file.is_plan:
         return await _check_or_start(viewer, request, typed, file, preview)
     if request.form.get("shown") != hash_text(preview.terms):
         return _show_box(viewer, typed, preview=preview)
     item = await write_master_issue(calls, viewer.user, file)
     if not (preview.draft or preview.is_filed):
-        await calls.submit_and_await_decision(DashboardCommandSubmitted(item, viewer.user, ("split",)))
+        words = ("split",) if typed.is_plan else ("split", "--no-plan")
+        await calls.submit_and_await_decision(DashboardCommandSubmitted(item, viewer.user, words))
     splits = [*list_open_drafts(item, request.parts.state, DraftPurpose.SPLIT)]
     return f"/drafts/{splits[-1]}" if splits else f"/issues/{home}/{item.number}"
 

@@ -10,11 +10,13 @@ from itertools import pairwise
 
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
+from bot.features.split.facts import SPLITS
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_cycle_through_link, find_strongly_connected_components
 from bot.state.feature_tables.approvals import needs_approval
+from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.claims import (
     EXPIRED_CLAIM_COUNTS,
     MAX_EXPIRED_CLAIMS,
@@ -51,6 +53,8 @@ def find_hold_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return the signal for an agent's open question or proposal on ``item``, or for agents giving it back
     too often.
     """
+    if is_being_closed_unchanged(item, work.state, work.now):
+        return None
     if question := find_open_question(item, work.state):
         rule = AwarenessRuleId.NOT_PLANNED if question.not_planned else AwarenessRuleId.QUESTION
         since = question.at
@@ -239,6 +243,9 @@ def find_unapproved_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | N
     """Return a signal if ``item`` waits for a person's approval, has no worker, and is not on hold."""
     if not needs_approval(item, work.state) or not is_in_backlog(item, work.model):
         return None
+    splits = (split for split in SPLITS.of(work.state).values() if split.underway)
+    if any(part.repo == item.repo and not part.linked for split in splits for part in split.parts):
+        return None  # ecos may just have filed it, and its approval comes with its links.
     if work.has_worker(item) or _is_on_hold(item, work):
         return None
     return AwarenessSignal(

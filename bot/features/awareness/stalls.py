@@ -33,6 +33,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
 CAUSES_OF_RUNNERS = frozenset(
     {
         TurnCause.NO_RUNNER,
+        TurnCause.NO_SCRIPT,
         TurnCause.DISK,
         TurnCause.PAUSED,
         TurnCause.OPEN_PULL_REQUESTS,

@@ -13,7 +13,7 @@ from bot.record.policy import AgentRules
 from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder, get_stored_marks
-from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
+from bot.state.feature_tables.run_requests import find_script, is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId
@@ -51,6 +51,7 @@ class BarrierChecker:
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state = state
         self._agent = worker.agent
+        self._is_agent = bool(is_agent)
         profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
         """The number of issues that the worker may hold at once, or ``None`` if there is no limit."""
@@ -66,6 +67,8 @@ class BarrierChecker:
         return None
 
     def _find_policy_barrier(self, item: IssueId) -> AgentBarrier | None:
+        if self._is_agent and find_script(item, self._state) not in ("", self._agent):
+            return AgentBarrier.NO_LABEL
         if not (self.rules.label or self.rules.approve_filed):
             return None
         return find_policy_barrier(item, self._state, self._agent)

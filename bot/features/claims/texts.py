@@ -103,7 +103,7 @@ def render_skipped_issues(first: WorkBarred, count: int, names: list[Markdown], 
 
 
 def _render_barrier_reason(message: WorkBarred, state: State, language: Language) -> Markdown:
-    label = state.policy.agent_rules.label or ""
+    label = state.policy.agent_rules.runner_label or ""
     return TEXTS[language].barrier(barrier=message.barrier.value, agent=message.agent, label=label)
 
 

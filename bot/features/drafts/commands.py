@@ -108,10 +108,11 @@ class Split(Command):
     repositories: tuple[CommandText, ...] = ()
     """The value of each ``--repository``."""
     is_plan: bool = True
-    """False with ``--no-plan``."""
+    """False with ``--no-plan`` or ``--script``."""
+    script: str = ""
 
 
-_SPLIT_OPTIONS = ("issue", "repository", "no-plan", "agent")
+_SPLIT_OPTIONS = ("issue", "repository", "no-plan", "script", "agent")
 _EXCEPT_WORDS = ("except", "sauf")
 
 
@@ -148,6 +149,12 @@ def _get_typed_text(filling: ArgumentParser, start: int, end: int) -> CommandTex
     return CommandText(words, start, start + len(words))
 
 
+def _parse_profile(filling: ArgumentParser, option: CommandWord, values: Sequence[CommandWord]) -> str:
+    if not (values and AGENT_NAME_PATTERN.fullmatch(values[0].text.lower())):
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, f"--{option.text.lower()} <profile>")
+    return values[0].text.lower()
+
+
 def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
     """Consume the options that come next, and return ``command`` with them."""
     while filling.at < len(filling.words) and (end := _find_end_of_option(filling.words, filling.at)):
@@ -160,9 +167,9 @@ def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
             case "no-plan":
                 command = replace(command, is_plan=False)
             case "agent":
-                if not (values and AGENT_NAME_PATTERN.fullmatch(values[0].text.lower())):
-                    raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--agent <profile>")
-                command = replace(command, agent=values[0].text.lower())
+                command = replace(command, agent=_parse_profile(filling, option, values))
+            case "script":
+                command = replace(command, script=_parse_profile(filling, option, values), is_plan=False)
             case "repository":
                 if not (values and values[0].text):
                     raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--repository <names>")
@@ -204,9 +211,10 @@ def _parse_split(filling: ArgumentParser) -> Split:
 def _format_split_arguments(command: Split) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     repositories = (word for names in command.repositories for word in ("--repository", names.words))
-    no_plan = None if command.is_plan else "--no-plan"
+    no_plan = None if command.is_plan or command.script else "--no-plan"
+    script = ("--script", command.script) if command.script else ()
     agent = ("--agent", command.agent) if command.agent else ()
-    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *agent)
+    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *script, *agent)
 
 
 SPLIT_SPEC = CommandSpec(
@@ -218,7 +226,7 @@ SPLIT_SPEC = CommandSpec(
     build=lambda _: Split(),
     read=_parse_split,
     words=_format_split_arguments,
-    usage="/ecos split [[--issue] <item>] [--repository <names>] [--no-plan] [<wish>]",
+    usage="/ecos split [[--issue] <item>] [--repository <names>] [--no-plan] [--script <profile>] [<wish>]",
     examples=(
         "/ecos split",
         "/ecos split --issue acme/api#29",

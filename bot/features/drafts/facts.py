@@ -111,6 +111,8 @@ class DraftAsked(Fact):
     """The value of each ``--repository`` of a split."""
     is_plan: bool = True
     """False for a split with ``--no-plan``."""
+    script: str = ""
+    """The value of ``--script``."""
 
 
 @kind("crew-answered")

@@ -76,6 +76,7 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
         agent=fact.agent,
         repositories=fact.repositories,
         is_plan=fact.is_plan,
+        script=fact.script,
     )
     OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 

@@ -99,6 +99,7 @@ def handle_docs(
     agent: str = "",
     repositories: tuple[Span | str, ...] = (),
     is_plan: bool = True,
+    script: str = "",
 ) -> CommandAnswer:
     """Handle `/ecos docs`: request a draft, stop the updates of a section, or turn the ticking of boxes on or off."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
@@ -157,6 +158,7 @@ def handle_docs(
         agent=agent,
         repositories=repositories,
         is_plan=is_plan,
+        script=script,
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)

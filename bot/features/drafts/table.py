@@ -78,6 +78,7 @@ class Draft:
     """The last write of a note into the proposal."""
     repositories: tuple[Span | str, ...] = ()
     is_plan: bool = True
+    script: str = ""
 
     @property
     def is_master_issue_update(self) -> bool:

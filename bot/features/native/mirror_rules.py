@@ -17,6 +17,7 @@ from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
 from bot.state import relation_limits
 from bot.state.cycles import SuccessorFunction, closes_cycle, make_successor_function
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.model import Repository, State
 from bot.state.native_relations import MIRRORED_RELATIONS, NO_NATIVE_RELATION
 from bot.state.visibility import may_readers_know
@@ -99,6 +100,8 @@ def _can_mirror(link: Link, state: State) -> bool:
     return (
         first.owner == second.owner
         and not record.is_alternative
+        # A batch may have more issues than a parent can, and each relation is one more write.
+        and not (link.relation is Relation.PART_OF and link.source in BATCH_ISSUES.of(state))
         and (record.native.is_made_by_ecos or not _are_both_ends_closed(link, state))
         and may_readers_know(state, first.id, second.id)
         and may_readers_know(state, second.id, first.id)

@@ -83,7 +83,9 @@ class TypedPlan:
     agent: str = ""
     """The value of ``--agent``."""
     is_plan: bool = True
-    """If not, the text becomes one ordinary issue, which an agent does at once."""
+    """If not, the text becomes one ordinary issue, which an agent does at once, or else a batch."""
+    script: str = ""
+    """The value of ``--script``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +114,8 @@ class TypedPlanPreview:
     """The repositories whose name is in the text, but was taken for a common word."""
     is_plan: bool = True
     """If not, an ordinary issue takes the place of the master issue."""
+    is_batch: bool = False
+    """Whether nobody plans, and the proposal has the same issue for each repository."""
     left_out: tuple[LeftOutRepositories, ...] = ()
     without_users: tuple[str, ...] = ()
     """The libraries whose users were asked for, and of which ecos knows none."""
@@ -119,7 +123,7 @@ class TypedPlanPreview:
     @property
     def terms(self) -> str:
         """What a person agrees to: the text, its repositories, whether it becomes public, and is planned."""
-        return f"{self.version} {self.repositories} {self.is_public} {self.is_plan}"
+        return f"{self.version} {self.repositories} {self.is_public} {self.is_plan} {self.is_batch}"
 
 
 @dataclass(frozen=True, slots=True)

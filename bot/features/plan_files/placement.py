@@ -94,7 +94,7 @@ def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -
         if not typed.repositories:  # It may be only a common word, which the person can tell.
             raise _build_question(problem)
     meant = tuple(dict.fromkeys((home, *repos)))
-    without_issues = tuple(repo for repo in meant if not may_file_for_plan(repo, home, state))
+    without_issues = tuple(repo for repo in meant if not may_file_for_plan(repo, home, state, is_chosen=True))
     passed_over = (
         () if typed.repositories else sorted(mentioned.intersection(usable).difference(meant, choice.considered))
     )

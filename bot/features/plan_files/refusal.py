@@ -19,7 +19,6 @@ class FileRefusalReason(Enum):
     TOO_MANY_ISSUES = auto()
     NO_REPOSITORY = auto()
     UNKNOWN_REPOSITORY = auto()
-    SEVERAL_REPOSITORIES = auto()
     NO_MATCH = auto()
     TOO_MANY_REPOSITORIES = auto()
     PRIVATE_NAME = auto()

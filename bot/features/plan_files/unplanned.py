@@ -14,17 +14,8 @@ MAX_READING_DELAY = HOUR
 """After this time, an issue that ecos could not read is taken for deleted."""
 
 
-def require_one_issue(file: PlanFile, state: State) -> None:
-    """Raise FileRefused unless one issue can hold the text, and its pull request all the work."""
-    if len(file.given) > 1:
-        names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in file.given)
-        raise FileRefused(
-            "",
-            FileRefusalReason.SEVERAL_REPOSITORIES,
-            f"without planning, an agent changes only one repository, and this is for {names}. "
-            "Leave out --no-plan, or choose one with --repository NAME",
-            names,
-        )
+def require_one_issue(file: PlanFile) -> None:
+    """Raise FileRefused unless one issue can hold the text."""
     if file.plan.is_outline:
         raise FileRefused(
             "", FileRefusalReason.ISSUE_TOO_LONG, "this is too long for one issue. Shorten it, or leave out --no-plan"

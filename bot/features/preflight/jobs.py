@@ -23,6 +23,8 @@ class MachineOrder:
     profiles: tuple[str, ...] = ()
     """The connected profiles or, if there is none, those that have run before."""
     are_connected: bool = False
+    scripts: tuple[str, ...] = ()
+    """The scripts that the work names. They need not run yet."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -40,6 +40,7 @@ class Problem(StrEnum):
     NO_MERGE_METHOD = "no-merge-method"
     NOT_ADOPTED = "not-adopted"
     OUTSIDE_USERS = "outside-users"
+    WRITE_LIMIT = "write-limit"
     LOW_DISK = "low-disk"
     NOT_CHECKED = "not-checked"
 

@@ -1,5 +1,7 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
+from collections.abc import Sequence
+
 from bot.errors import UserMistake
 from bot.features.preflight.report import (
     BaseTest,
@@ -18,6 +20,7 @@ from bot.vocabulary import Language
 
 TEXTS = MessageTemplates(__file__)
 SHOWN_FOLDERS = 5
+MAX_SINGLE_WARNINGS = 3
 
 
 def _render(macro: str, language: Language, **values: str) -> str:
@@ -41,6 +44,15 @@ def describe_finding(finding: PreflightFinding, language: Language = Language.EN
     """Say what was found, and what to do about it."""
     detail = " ".join(finding.detail.split()).removesuffix(".")
     return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
+
+
+def join_missing_tests(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
+    """Return ``findings`` with one for all repositories without tests, if these are so many that they hide the rest."""
+    names = [finding.subject for finding in findings if finding.problem is Problem.NO_TESTS]
+    if len(names) <= MAX_SINGLE_WARNINGS:
+        return [*findings]
+    others = (finding for finding in findings if finding.problem is not Problem.NO_TESTS)
+    return [*others, PreflightFinding(Problem.NO_TESTS, ", ".join(names))]
 
 
 def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None, language: Language) -> str | None:

@@ -193,6 +193,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """
     fallbacks: Annotated[tuple[Fallback, ...], Meta(max_length=MAX_FALLBACKS)] = ()
     """The profile's fallback, that one's, and so on. Only the operator may name them. An older bot refuses them."""
+    is_script: bool = False
+    """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""

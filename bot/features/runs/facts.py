@@ -28,6 +28,7 @@ from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -240,8 +241,10 @@ def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
     apply again.
     """
     run = AGENT_RUNS.of(state).get(item)
+    is_scripted = bool(find_script(item, state))
     if run is None or not run.attempts:
-        return Run(now)
+        return Run(now, is_scripted=is_scripted)
+    run = replace(run, is_scripted=is_scripted)
     if run.need is None:
         return run
     pull = None if run.need is InterventionReason.REJECTED else run.pull

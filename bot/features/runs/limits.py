@@ -174,8 +174,10 @@ class ProfileBudget:
         pull = self.state.items.get(run.pull) if run.pull else None
         if not is_repair and pull is not None and pull.state is ItemState.CLOSED:
             return InterventionReason.REJECTED
-        if is_repair and run.used.turns >= MAX_REPAIR_TURNS:
+        if is_repair and run.used.turns >= (1 if run.has_script_failed else MAX_REPAIR_TURNS):
             return InterventionReason.TURNS
+        if not is_repair and run.has_script_failed and run.used.attempts:
+            return InterventionReason.ATTEMPTS
         if not is_repair and self._is_limit_reached("attempts", run.used.attempts):
             return InterventionReason.ATTEMPTS
         if run.waits_for_publishing:  # That needs no agent, and so neither time nor money.

@@ -38,6 +38,7 @@ from bot.features.runs.limits import build_budget
 from bot.features.runs.pin_facts import deliver_result
 from bot.features.runs.repair_triggers import list_repair_triggers
 from bot.features.runs.reviews.rules import charge_lost_review
+from bot.features.runs.turns.batches import select_deciding_runs
 from bot.features.runs.turns.guard import StartGuard
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -59,6 +60,7 @@ from bot.state.feature_tables.attempts import (
     find_booking,
     pick_larger_cost,
 )
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names, list_open_repair_requests
@@ -434,6 +436,8 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         # Each plan that contains the issue may be stopped, or run together.
         work = build_work_for_readers(state, None)
         yield from map(make_item_key, find_reachable(item, work.find_containing_items))
+        if batch := BATCH_ISSUES.of(state).get(item):
+            yield from map(make_item_key, select_deciding_runs(batch, state))
     if isinstance(inbound, EndCalled):
         yield from (make_item_key(earlier_item) for earlier_item, _ in inbound.given_back)
     if not isinstance(inbound, BeatCalled):

@@ -16,6 +16,13 @@ def render_question(need: InterventionReason, language: Language) -> str:
     return str(TEXTS[language].question(need=need.value)).strip()
 
 
+def render_script_question(need: InterventionReason, label: str | None, language: Language) -> str:
+    """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents."""
+    if need not in (InterventionReason.ATTEMPTS, InterventionReason.TURNS):
+        return render_question(need, language)
+    return str(TEXTS[language].script_question(need=need.value, label=label or "")).strip()
+
+
 def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].stopped(name=name)

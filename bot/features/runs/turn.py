@@ -26,6 +26,8 @@ class TurnCause(StrEnum):
     SLOTS_PER_REPOSITORY = "slots_per_repository"
     LATER_TESTS = "later-tests"
     """Only the tests must run again, and more commits are about to come."""
+    FIRST_AHEAD = "first-ahead"
+    """The same change is being tried in another repository first."""
     PIN_TRIAL = "pin-trial"
     """A runner tries to move the pins of the pull request. A failure would give it back to an agent."""
     CHECKS_PENDING = "checks-pending"
@@ -66,6 +68,12 @@ class TurnCause(StrEnum):
     """The issue belongs to a joint run, which the runner is too old to understand."""
     PASSED_OVER = "passed-over"
     """A free runner has not begun the issue for minutes, although no other cause applies."""
+    NO_SCRIPT = "no-script"
+    """No runner has the script that the issue was given to."""
+    OTHER_PROFILE = "other-profile"
+    """The issue is for a script and the runner is not that one, or the runner is a script and the issue is not."""
+    FAILED_ALIKE = "failed-alike"
+    """The same change has failed in the same way in the first repositories."""
     NO_LABEL = "no-label"
     UNAPPROVED = "unapproved"
     """An agent wrote the issue."""
@@ -114,6 +122,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.DROPPING: Mover.RUNNER,
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
+    TurnCause.FIRST_AHEAD: Mover.RUNNER,
     TurnCause.PIN_TRIAL: Mover.RUNNER,
     TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,

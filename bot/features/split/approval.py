@@ -1,6 +1,6 @@
 """Reads the approved version of a proposal, verifies it again, and decides whether its issues are filed."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
@@ -10,13 +10,21 @@ from bot.features.drafts.needs import list_drafts_being_approved
 from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.split import comment
+from bot.features.split.batches.order import MAX_FILED_ISSUES
+from bot.features.split.batches.remarks import read_warned_repositories
 from bot.features.split.dependencies.approval import check_ticked_dependencies
 from bot.features.split.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs
 from bot.features.split.lookups import find_filed_lines
-from bot.features.split.names import resolve_item_name
+from bot.features.split.names import (
+    list_destination_repos,
+    resolve_item_name,
+    resolve_repository_name,
+    split_repository_field,
+)
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.features.split.verify import verify_proposal
@@ -38,12 +46,14 @@ from bot.record.draft import DraftPurpose
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
+from bot.state.visibility import may_readers_know
 from bot.text.markdown.blocks import find_line_number
 from bot.text.relations import build_grammar_settings
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
@@ -95,15 +105,19 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     )
     if (proposal := next(matching, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
-    forbidden_keys = (part.key for part in proposal.parts if part.repo not in proposal.writable)
-    mistakes = [*proposal.mistakes, *(SplitMistake(key, "forbidden") for key in forbidden_keys)]
+    mistakes = [*proposal.mistakes]
+    mistakes += (
+        SplitMistake(part.entry, "forbidden", repo=part.repo if part.is_in_batch else None)
+        for part in proposal.parts
+        if part.repo not in proposal.writable
+    )
     forbidden_dependencies = (
         dependency for dependency in proposal.dependencies if dependency.link.source.repo not in proposal.writable
     )
     mistakes += (SplitMistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies)
     for part in proposal.parts:
         forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
-        mistakes += (SplitMistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
+        mistakes += (SplitMistake(part.entry, "forbidden-waiting", item) for item in forbidden_items)
     if not (proposal.parts or proposal.dependencies or mistakes):
         mistakes.append(SplitMistake("", "nothing"))
     if by.by != OPERATOR and any(edit.invalidates_approval(by.by, approved.at) for edit in draft.edits):
@@ -206,7 +220,14 @@ def _parse_and_verify_parts(
     title = contents.get(snapshot.title, "") if snapshot.title else ""
     whole = read_whole_plan(plan, audience)
     about = plan, "", title, repository.visibility, audience.language
-    brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=f"{whole.text}\n{whole.description}")
+    brief = Brief(
+        DraftPurpose.SPLIT,
+        *about,
+        (),
+        (),
+        text=f"{whole.text}\n{whole.description}",
+        chosen_repositories=read_warned_repositories(contents[version]),
+    )
     verified = verify_proposal(Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False)
     starts = _map_line_numbers_to_starts(plan, state, contents)
     issues_by_key = {issue.key: issue for issue in parsed.issues}
@@ -220,7 +241,8 @@ def _parse_and_verify_parts(
 
     def list_mistakes_for(problem: ProposalProblem) -> list[SplitMistake]:
         """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
-        values = _list_wrong_values(problem, parsed, audience)
+        destinations = list_destination_repos(plan, audience, list_chosen_repositories(brief, audience))
+        values = _list_wrong_values(problem, parsed, destinations, audience)
         located = [locate_mistake(problem.key, flaw_name, value) for flaw_name, value in values]
         return located or [SplitMistake(problem.key, problem.flaw.value, problem.item)]
 
@@ -234,6 +256,11 @@ def _parse_and_verify_parts(
             for number in issue.lines
             if number not in starts
         ),
+        *(
+            locate_mistake(issue.key, "script", issue.script)
+            for issue in parsed.issues
+            if issue.script and (issue.is_manual or not AGENT_NAME_PATTERN.fullmatch(issue.script))
+        ),
     )
     if whole.lacks_file and any(issue.passages for issue in parsed.issues):
         return (), (SplitMistake("", "file-missing"),)
@@ -241,18 +268,24 @@ def _parse_and_verify_parts(
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
         line_starts = {starts[number] for number in shown_issue.lines if number in starts}
-        parts_in_order.append(
+        is_batch = bool(checked.further_repos or shown_issue.script)
+        parts_in_order += (
             SplitPart(
-                key=checked.issue.key,
-                repo=checked.repo,
+                key=f"{checked.issue.key}.{position}" if is_batch else checked.issue.key,
+                repo=repo,
                 after=checked.after,
                 waits_for=checked.waits_for,
                 unticked=tuple(sorted(parsed.unticked.intersection(shown_issue.needs))),
                 lines=tuple(sorted(line_starts)),
                 passages=checked.issue.passages,
+                script=shown_issue.script,
+                hides_plan=not may_readers_know(state, plan.repo, repo),
             )
+            for position, repo in enumerate(checked.repos, start=1)
         )
     parts = tuple(parts_in_order)
+    if len(parts) > MAX_FILED_ISSUES:
+        return (), (SplitMistake("", ProposalFlaw.TOO_MANY.value),)
     return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
 
 
@@ -261,16 +294,20 @@ def _list_duplicate_mistakes(parts: tuple[SplitPart, ...], plan: IssueId, audien
     filed = find_filed_lines(plan, audience)
     for part in parts:
         if repeated := [filed[start] for start in part.lines if start in filed]:
-            yield SplitMistake(part.key, ProposalFlaw.DUPLICATE.value, repeated[0])
+            yield SplitMistake(part.entry, ProposalFlaw.DUPLICATE.value, repeated[0])
 
 
-def _list_wrong_values(problem: ProposalProblem, parsed: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:
+def _list_wrong_values(
+    problem: ProposalProblem, parsed: comment.Read, destinations: Collection[RepoId], audience: Audience
+) -> Iterator[tuple[str, str]]:
     """Yield each value in the proposal that causes ``problem``, as a pair of the mistake's name and the value."""
     keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
     affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
     for issue in affected_issues:
         if problem.flaw is ProposalFlaw.REPOSITORY:
-            yield problem.flaw.value, issue.repository
+            names = split_repository_field(issue.repository)
+            wrong = (name for name in names if resolve_repository_name(name, audience) not in destinations)
+            yield from ((problem.flaw.value, name) for name in wrong)
         elif problem.flaw is ProposalFlaw.UNKNOWN_ITEM:
             needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
             unknown = (need for need in needs if not (need in keys or resolve_item_name(need, audience)))
@@ -307,7 +344,11 @@ def _map_line_numbers_to_starts(plan: IssueId, state: State, contents: Mapping[T
 async def _check_issues_enabled(
     parts: tuple[SplitPart, ...], asked: GatherRequest, asking: GatherSources
 ) -> tuple[SplitMistake, ...]:
-    """Return a mistake for each part whose repository has issues turned off now."""
+    """Return a mistake for each part whose repository has issues turned off now.
+
+    A batch goes on without such a repository, and its report names it.
+    """
+    parts = tuple(part for part in parts if not part.is_in_batch)
     repositories = (asked.state.repositories[repo] for repo in sorted({part.repo for part in parts}))
     calls = {
         destination.snapshot.id: reader.build_repository_call(destination.installation, destination.snapshot.name)

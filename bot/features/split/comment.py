@@ -26,12 +26,13 @@ _HEADING = compile_lazily(r"#{1,6}\s+(.*)")
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?\b")
 _FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
 _FIELD_NAMES = {
-    Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "manual"),
-    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "passages", "manuel"),
+    Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "script", "manual"),
+    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "passages", "script", "manuel"),
 }
 _FIELD_POSITIONS = {name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)}
 _MANUAL_POSITION = _FIELD_POSITIONS["manual"]
 _PASSAGES_POSITION = _FIELD_POSITIONS["passages"]
+_SCRIPT_POSITION = _FIELD_POSITIONS["script"]
 _PASSAGE = compile_lazily(r"([0-9]{1,7})(?: ?[-\u2013] ?([0-9]{1,7}))?")
 _YES = {Language.ENGLISH: "yes", Language.FRENCH: "oui"}
 _NO = {Language.ENGLISH: "no", Language.FRENCH: "non"}
@@ -46,6 +47,7 @@ class WrittenIssue:
     key: str
     title: str
     repository: str
+    """One name, or several with commas between them: the entry then stands for an issue in each."""
     skills: tuple[str, ...]
     needs: tuple[str, ...]
     lines: tuple[str, ...]
@@ -55,6 +57,8 @@ class WrittenIssue:
     """Whether the issue is a step for a person. If its block does not say, a mark in its title does."""
     passages: tuple[Passage, ...] = ()
     """The parts of the plan's whole text that filing copies."""
+    script: str = ""
+    """The profile of the script that does the work in place of an agent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,10 +110,12 @@ def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
     """Render the heading of a proposed issue, the ``remarks``, and a code block with its fields and body."""
     values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
-    *names, passages, manual = _FIELD_NAMES[language]
+    *names, passages, script, manual = _FIELD_NAMES[language]
     fields = [f"{name}: {value}".strip() for name, value in zip(names, values, strict=True)]
     if issue.passages:
         fields.append(f"{passages}: {', '.join(map(str, issue.passages))}")
+    if issue.script:
+        fields.append(f"{script}: {issue.script}")
     if issue.is_manual:
         fields.append(f"{manual}: {_YES[language]}")
     content = "\n".join((*fields, "", normalize_newlines(issue.body))).strip()
@@ -331,6 +337,7 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
         body=body,
         is_manual=bool(is_manual),
         passages=tuple(Passage(int(first), int(last or first)) for first, last in ranges),
+        script=", ".join(fields.get(_SCRIPT_POSITION, ())).lower(),
     )
 
 

@@ -53,12 +53,12 @@ def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Aud
                 earlier = issues[other]
                 are_steps = earlier.issue.key in checked.after or checked.issue.key in earlier.after
                 are_same_words = count_terms(titles[other]) == count_terms(checked.issue.title)
-                counts = other < position and earlier.repo == checked.repo
+                counts = other < position and not {*earlier.repos}.isdisjoint(checked.repos)
                 counts = counts and (are_same_words or not are_steps)
             else:
                 item = other
                 may_recur = is_manual or not (checked.issue.lines or audience.is_open(other))
-                counts = other in work or (other.repo == checked.repo and not may_recur)
+                counts = other in work or (other.repo == checked.repo and not checked.further_repos and not may_recur)
             if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
                 yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
                 break

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 
 from bot.features.split import comment
+from bot.features.split.names import abridge_repositories
 from bot.orchestrator.say import mermaid
 from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Language
@@ -31,6 +32,7 @@ def read_fields(text: str) -> ProposalFields:
             f"{issue.key}.ticked": NO if issue.key in proposal.unticked else YES,
             f"{issue.key}.title": issue.title,
             f"{issue.key}.repository": issue.repository,
+            f"{issue.key}.script": issue.script,
             f"{issue.key}.needs": ", ".join(issue.needs),
             f"{issue.key}.manual": YES if issue.is_manual else NO,
             f"{issue.key}.passages": ", ".join(map(str, issue.passages)),
@@ -94,7 +96,9 @@ def _render_graph(text: str) -> str:
     """Render the graph of the issues that the proposal ``text`` would file, or nothing if it cannot show them all."""
     proposal = comment.parse_proposal(text)
     unticked_needs = proposal.unticked_needs
-    labels = {issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposal.issues}
+    labels = {
+        issue.key: f"{issue.key} {abridge_repositories(issue.repository)}: {issue.title}" for issue in proposal.issues
+    }
     arrows = list[tuple[str, str]]()
     for issue in proposal.issues:
         needs_by_key = defaultdict(tuple, {**unticked_needs, issue.key: issue.needs})

@@ -1,8 +1,9 @@
 """Defines the table with the last approved split of each plan, and the facts that change it."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from bot.crews.proposal import Passage
+from bot.features.split.batches.order import select_awaited_repos
 from bot.features.split.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
@@ -11,7 +12,9 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
+from bot.state.feature_tables.batches import BATCH_ISSUES, Batch
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
@@ -20,12 +23,13 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, T
 
 @dataclass(frozen=True, slots=True)
 class SplitPart:
-    """One issue of an approved split. Its title and body are in the proposal, under ``key``."""
+    """One issue of an approved split. Its title and body are in the proposal, under ``entry``."""
 
     key: str
+    """The key of its entry. In a batch, a dot and its position follow."""
     repo: RepoId
     after: tuple[str, ...] = ()
-    """The keys of the other parts that it depends on."""
+    """The keys of the entries that it depends on."""
     waits_for: tuple[IssueId, ...] = ()
     """The existing items that it depends on."""
     unticked: tuple[str, ...] = ()
@@ -39,6 +43,25 @@ class SplitPart:
     holds_up: tuple[IssueId, ...] = ()
     """The existing issues that depend on it."""
     passages: tuple[Passage, ...] = ()
+    script: str = ""
+    hides_plan: bool = False
+    """Whether it was approved for readers who may not know of the plan."""
+
+    @property
+    def entry(self) -> str:
+        return self.key.partition(".")[0]
+
+    @property
+    def is_in_batch(self) -> bool:
+        return self.key != self.entry
+
+
+def list_awaited_parts(part: SplitPart, parts: Sequence[SplitPart]) -> Iterator[SplitPart]:
+    """Yield those of a split's ``parts`` that ``part`` depends on."""
+    for entry in part.after:
+        own = [other.repo for other in parts if other.entry == part.entry]
+        needed = {other.repo: other for other in parts if other.entry == entry}
+        yield from (needed[repo] for repo in select_awaited_repos(part.repo, own, [*needed]))
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,8 +226,14 @@ def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instan
     """Mark a part as linked, and record its new issue for the plan's lines that it serves."""
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, at=now), index)
-        if split.plan_version and (passages := split.get_part(fact.key).passages):
-            filed = FiledPassages(fact.item, split.plan_version, passages)
+        linked = split.get_part(fact.key)
+        if linked.is_in_batch:
+            BATCH_ISSUES.put(branch, fact.new, Batch(fact.item, split.draft, linked.entry), index)
+        if linked.script and not split.undone:
+            request = RunRequest(Actor(split.by.by, split.by.login), linked.script, at=now, is_script=True)
+            RUN_REQUESTS.put(branch, fact.new, request, index)
+        if split.plan_version and linked.passages:
+            filed = FiledPassages(fact.item, split.plan_version, linked.passages)
             FILED_PASSAGES.put(branch, fact.new, filed, index)
     update_split_part(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
     SPLIT_ISSUES.put(branch, fact.new, True, index)

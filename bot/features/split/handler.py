@@ -39,6 +39,7 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
         agent=command.agent,
         repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
         is_plan=command.is_plan,
+        script=command.script,
     )
 
 

@@ -589,7 +589,8 @@ class SplitLookups(TextTrustChecker):
         state = self.state
         work_repos = {item.repo for item in list_linked_work(self._plan, state)}
         return sorted(
-            {*list_destination_repos(self._plan, self._build_audience())} - self._repos_without_issues,
+            {*list_destination_repos(self._plan, self._build_audience(), self.code_tools.chosen_repos)}
+            - self._repos_without_issues,
             key=lambda repo: (
                 repo != self._plan.repo,
                 repo not in work_repos,

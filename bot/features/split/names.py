@@ -1,5 +1,7 @@
 """Resolves the repositories and items that a proposal names, and says where issues may be filed. Pure."""
 
+from collections.abc import Container
+
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.state.model import State
@@ -9,26 +11,26 @@ from bot.text.relations import GrammarSettings
 from bot.vocabulary import IssueId, RepoId, RepoName
 
 
-def list_destination_repos(plan: IssueId, audience: Audience) -> list[RepoId]:
+def list_destination_repos(plan: IssueId, audience: Audience, chosen: Container[RepoId] = ()) -> list[RepoId]:
     """List the repositories in which ecos can file issues for ``plan``.
 
     The plan's readers must be allowed to see such a repository, and its readers must be allowed to see the
-    plan.
+    plan, unless a person has ``chosen`` it.
     """
     state = audience.state
     return [
         repo
         for repo in state.repositories
-        if audience.can_name_repo(repo) and may_file_for_plan(repo, plan.repo, state)
+        if audience.can_name_repo(repo) and may_file_for_plan(repo, plan.repo, state, is_chosen=repo in chosen)
     ]
 
 
-def may_file_for_plan(repo: RepoId, plan_repo: RepoId, state: State) -> bool:
+def may_file_for_plan(repo: RepoId, plan_repo: RepoId, state: State, *, is_chosen: bool = False) -> bool:
     """Return whether ``repo`` may get issues of a plan in ``plan_repo``."""
     return (
         can_file_issues(repo, state)
         and may_readers_know(state, repo, plan_repo)
-        and may_readers_know(state, plan_repo, repo)
+        and (is_chosen or may_readers_know(state, plan_repo, repo))
     )
 
 
@@ -47,6 +49,23 @@ def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | N
     full_name = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
     repository = audience.state.resolve_repository_name(full_name) if full_name else None
     return repository.snapshot.id if repository and audience.can_name_repo(repository.snapshot.id) else None
+
+
+def split_repository_field(field: str) -> list[str]:
+    """Return the names in the field ``repository`` of a proposal's entry."""
+    return field.replace(",", " ").split()
+
+
+def resolve_repository_field(field: str, audience: Audience) -> list[RepoId]:
+    """List each known repository of an entry once."""
+    repos = (resolve_repository_name(name, audience) for name in split_repository_field(field))
+    return [*dict.fromkeys(filter(None, repos))]
+
+
+def abridge_repositories(field: str) -> str:
+    """Return the repositories of an entry for a label, such as "api +21"."""
+    names = split_repository_field(field)
+    return f"{names[0]} +{len(names) - 1}" if len(names) > 1 else field
 
 
 def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:

@@ -15,6 +15,7 @@ from bot.features.split.facts import (
     SplitPart,
     SplitUndone,
     hide_local_login,
+    list_awaited_parts,
 )
 from bot.features.split.texts import SplitReported, SplitUndoing
 from bot.features.split.writes import ClosePart, FilePart
@@ -100,11 +101,12 @@ def _list_link_facts(plan: IssueId, split: Split, part: SplitPart, situation: Si
     by = split.by
     if new_issue is None or part.linked:
         return
-    earlier_issues = filter(None, (split.get_part(key).item for key in part.after))
+    earlier_issues = filter(None, (earlier.item for earlier in list_awaited_parts(part, split.parts)))
     blockers = (*earlier_issues, *(item for item in part.waits_for if item in state.items))
     links = (Link(new_issue, Relation.DEPENDS_ON, blocker) for blocker in blockers)
     for link in (Link(new_issue, Relation.PART_OF, plan), *links):
-        yield LinkAddedByCommand(link, Origin(new_issue), by, situation.now)
+        stated_at = plan if part.hides_plan and link.target == plan else new_issue
+        yield LinkAddedByCommand(link, Origin(stated_at), by, situation.now)
     existed_before = new_issue in SPLIT_ISSUES.of(state)  # its text may differ from the approved one
     if new_issue not in EDITS.of(state) and not split.undone and not existed_before:
         yield TextApproved(new_issue, AgentWorkApproval(Actor(by.by, by.login), situation.now))

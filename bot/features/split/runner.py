@@ -131,6 +131,10 @@ class SplitRunner(DraftRunner):
         if choice is None:  # After a restart, the brief lacks what was left out.
             chosen = list_chosen_repositories(brief, self._build_audience(item))
             choice = replace(await choose_for_draft(draft_id, draft, brief, context), repos=tuple(chosen))
+        if not draft.is_plan:
+            await self._write_without_planning(draft_id, choice)
+            return
+        lookups.code_tools.chosen_repos = choice.repos
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
         if brief.text and profile:
@@ -159,6 +163,20 @@ class SplitRunner(DraftRunner):
             split = add_outdated_section(split, item, self._build_audience(item))
         await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
+
+    async def _write_without_planning(self, draft_id: DraftId, choice: RepositoryChoice) -> None:
+        from bot.features.split import writer
+
+        draft, brief = self._require_draft_and_brief(draft_id)
+        item = draft.item
+        split = await self._context.run_in_thread(
+            partial(writer.render_without_planning, brief, draft.script, self._build_audience(item))
+        )
+        draft, _ = self._require_draft_and_brief(draft_id)
+        split = add_choice_remarks(split, choice, self._build_audience(item))
+        await self._log_verifier_step(draft_id, draft, None, {*split.cites})
+        finished = Finished((), DraftAuthorKind.TEMPLATE)
+        await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=None)
 
     async def _log_wish_answer(self, draft_id: DraftId, finished: Finished, verified: VerifiedProposal | None) -> bool:
         """Log what the planner does about a wish, and return whether a proposal follows. Raises NoDraft."""

@@ -1,7 +1,7 @@
 """Finds what the text of a proposed issue may not have, such as mentions, commands and hidden names. Pure."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from bot.crews.brief import Brief
 from bot.features.split.flaws import ProposalFlaw
@@ -45,10 +45,10 @@ class TextChecker:
         self._by_model = by_model
         self._quotable_text = join_quotable_texts(brief)
 
-    def find_flaws(self, text: str, destination_audience: Audience) -> Iterator[ProposalFlaw]:
+    def find_flaws(self, text: str, *destinations: Audience) -> Iterator[ProposalFlaw]:
         """Yield the flaws of one text of an issue, such as mentions, commands, unknown links and hidden names.
 
-        ``destination_audience`` is the issue's readers once it is filed.
+        ``destinations`` are the readers of each repository in which the issue is filed.
         """
         prose, links, has_hidden_parts = read_rendered_markdown(text)
         if has_hidden_parts or strip_invisible_characters(text) != text:
@@ -61,18 +61,15 @@ class TextChecker:
         addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
         if self._by_model and not addresses <= find_urls(self._quotable_text):
             yield ProposalFlaw.ADDRESS
-        if not self._are_references_valid(text, prose, destination_audience):
+        if not self._are_references_valid(text, prose, destinations):
             yield ProposalFlaw.UNKNOWN_ITEM
-        if any(
-            self._reveals_hidden_repo(f"{text}\n{prose}", hidden_repo)
-            for hidden_repo in self._list_hidden_repos(destination_audience)
-        ):
+        if self._has_hidden_name(f"{text}\n{prose}", destinations):
             yield ProposalFlaw.HIDDEN_NAME
-        repos = {self._brief.target.repo, *([destination_audience.where.id] if destination_audience.where else ())}
+        repos = {self._brief.target.repo, *(readers.where.id for readers in destinations if readers.where)}
         if any(self._quotes_private_code(text, repo) for repo in repos):
             yield ProposalFlaw.PRIVATE_CODE
 
-    def _are_references_valid(self, text: str, prose: str, destination_audience: Audience) -> bool:
+    def _are_references_valid(self, text: str, prose: str, destinations: Sequence[Audience]) -> bool:
         """Return whether each reference in ``text`` means the same known item in the proposal and in the filed issue.
 
         An unknown reference is allowed if the plan has it too: it may be an upstream item, or a name such as
@@ -91,31 +88,35 @@ class TextChecker:
         }
         for words, mention in cited.items():
             item = mention and resolve_mention(mention, self._audience)
-            filed = mention and resolve_mention(mention, destination_audience)
-            if item != filed or not (item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)):
+            filed = {mention and resolve_mention(mention, readers) for readers in destinations}
+            if filed != {item} or not (item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)):
                 return False
         return True
 
-    def _list_hidden_repos(self, destination_audience: Audience) -> Iterator[RepositorySnapshot]:
-        """Yield the repositories that the plan's readers, or the readers of the filed issue, may not know of."""
+    def _has_hidden_name(self, text: str, destinations: Sequence[Audience]) -> bool:
+        """Return whether ``text`` names a repository that the readers of the plan or of an issue may not know of."""
+        folded = text.casefold()
         for repo, repository in self._state.repositories.items():
-            if not (self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)):
-                yield repository.snapshot
+            if repository.snapshot.name.name.casefold() not in folded:
+                continue
+            unaware = [readers for readers in (self._audience, *destinations) if not readers.can_name_repo(repo)]
+            do_all_know_plan = all(readers.can_name_repo(self._brief.target.repo) for readers in unaware)
+            known_text = self._quotable_text if do_all_know_plan else ""
+            if unaware and self._reveals_hidden_repo(text, repository.snapshot, known_text):
+                return True
+        return False
 
-    def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot) -> bool:
+    def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot, known_text: str) -> bool:
         """Return whether ``text`` gives away the name of the repository ``hidden``.
 
-        A name that the plan has, or that a visible repository has too, reveals nothing.
+        A name that ``known_text`` has, or that a visible repository has too, reveals nothing.
         """
         name = hidden.name.name
-        folded = text.casefold()
-        if name.casefold() not in folded:
-            return False
         if contains_whole_words(text, re.escape(str(hidden.name))):
-            return not contains_whole_words(self._quotable_text, re.escape(str(hidden.name)))
+            return not contains_whole_words(known_text, re.escape(str(hidden.name)))
         word = re.escape(name)
         if resolve_repository_name(name, self._audience) not in (None, hidden.id) or contains_whole_words(
-            self._quotable_text, word
+            known_text, word
         ):
             return False
         if not name.isalpha():

@@ -1,6 +1,8 @@
 """Defines and renders the messages about splits."""
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import groupby
 from typing import ClassVar
 
 from bot.crews.proposal import (
@@ -12,7 +14,7 @@ from bot.crews.proposal import (
 from bot.features.drafts.messages import WishNeedsModel
 from bot.features.split.comment import join_field_names
 from bot.features.split.earlier_work.waits import describe_waits
-from bot.features.split.facts import SPLITS, SplitPart
+from bot.features.split.facts import SPLITS, SplitPart, list_awaited_parts
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
@@ -21,7 +23,7 @@ from bot.record.message import Message
 from bot.record.text import Span
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import DraftId, IssueId
+from bot.vocabulary import DraftId, IssueId, RepoId
 
 TEXTS = MessageTemplates(__file__)
 
@@ -37,6 +39,8 @@ class SplitMistake:
     item: IssueId | None = None
     words: Span | None = None
     """The span of the wrong value in the proposal."""
+    repo: RepoId | None = None
+    """The repository of a batch that has the mistake."""
 
 
 @kind("split-refused")
@@ -111,11 +115,19 @@ def render_split_problem(
     )
 
 
+def render_mistake(mistake: SplitMistake, audience: Audience) -> Markdown:
+    key = _name_entry(mistake.key, mistake.repo, audience)
+    return render_split_problem(key, mistake.what, mistake.item, audience, mistake.words)
+
+
+def _name_entry(key: str, repo: RepoId | None, audience: Audience) -> str:
+    if repo is None or not audience.can_name_repo(repo):
+        return key
+    return Markdown(f"{key} ({audience.render_repo_name(repo)})")
+
+
 def _render_split_refused(message: SplitRefused, audience: Audience) -> str:
-    rows = [
-        render_split_problem(mistake.key, mistake.what, mistake.item, audience, mistake.words)
-        for mistake in message.mistakes
-    ]
+    rows = [render_mistake(mistake, audience) for mistake in message.mistakes]
     return TEXTS[audience.language].refused(draft=message.draft, rows=rows)
 
 
@@ -126,19 +138,35 @@ def _render_split_undoing(message: SplitUndoing, audience: Audience) -> str:
     )
 
 
+def _render_filed_entries(parts: Sequence[SplitPart], audience: Audience) -> Iterator[Markdown]:
+    """Yield a row with the issues of each entry, and one for each reason why some were not filed."""
+    texts = TEXTS[audience.language]
+    for entry, group in groupby(parts, key=lambda part: part.entry):
+        own_parts = [*group]
+        if names := Markdown(", ").join(audience.render_item_link(part.item) for part in own_parts if part.item):
+            yield texts.filed_part(key=entry, name=names, unticked=", ".join(own_parts[0].unticked))
+        unfiled = defaultdict[bool, list[RepoId]](list)
+        for part in own_parts:
+            if part.item is None:
+                waits = any(earlier.item is None for earlier in list_awaited_parts(part, parts))
+                unfiled[waits] += [part.repo] if part.is_in_batch and audience.can_name_repo(part.repo) else []
+        for waits, repos in unfiled.items():
+            yield texts.unfiled_part(
+                key=entry, waits=waits, names=Markdown(", ").join(map(audience.render_repo_name, repos))
+            )
+
+
 def _render_split_report(message: SplitReported, audience: Audience) -> str:
     texts = TEXTS[audience.language]
-    filed_keys = {part.key for part in message.parts if part.item}
     rows: list[Markdown] = []
-    for part in message.parts:
-        name = audience.render_item_link(part.item) if part.item else ""
-        if message.undone:
-            if name:
-                rows.append(texts.undone_part(name=name, closed=part.closed))
-        elif name:
-            rows.append(texts.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
-        else:
-            rows.append(texts.unfiled_part(key=part.key, waits=not filed_keys.issuperset(part.after)))
+    if message.undone:
+        rows += (
+            texts.undone_part(name=audience.render_item_link(part.item), closed=part.closed)
+            for part in message.parts
+            if part.item
+        )
+    else:
+        rows += _render_filed_entries(message.parts, audience)
     for link in message.links:
         if audience.can_see_item(link.source) and audience.can_see_item(link.target):
             waiting = audience.render_item_link(link.source)
@@ -146,13 +174,13 @@ def _render_split_report(message: SplitReported, audience: Audience) -> str:
             rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=message.undone))
     if not message.undone:
         plans = [plan for plan, split in SPLITS.of(audience.state).items() if split.draft == message.draft]
-        needs = {part.key: part.waits_for for part in message.parts if part.item}
+        needs = {part.entry: part.waits_for for part in message.parts if part.item}
         rows += describe_waits(needs, plans, audience, is_proposed=False)
     return texts.reported(
         draft=message.draft,
         rows=rows,
         undone=message.undone,
-        any=bool(filed_keys),
+        any=any(part.item for part in message.parts),
         links=bool(message.links),
         untracked=message.untracked,
     )

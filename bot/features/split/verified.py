@@ -26,6 +26,12 @@ class CheckedIssue:
     """The existing items that it depends on."""
     skipped_lines: tuple[FactId, ...] = ()
     """The plan's lines of the dropped issues that this one needed. It waits for what those lines require."""
+    further_repos: tuple[RepoId, ...] = ()
+    """The other repositories that get the same issue."""
+
+    @property
+    def repos(self) -> tuple[RepoId, ...]:
+        return self.repo, *self.further_repos
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +57,9 @@ def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> 
         if key in heir.after:
             after = tuple(dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key))
             visible_blockers = (
-                blocker for blocker in dropped.waits_for if may_readers_know(audience.state, blocker.repo, heir.repo)
+                blocker
+                for blocker in dropped.waits_for
+                if all(may_readers_know(audience.state, blocker.repo, repo) for repo in heir.repos)
             )
             items = tuple(dict.fromkeys((*heir.waits_for, *visible_blockers)))
             issue = replace(heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items))))

@@ -21,16 +21,25 @@ from bot.crews.proposal import (
     ProposedIssue,
     Verdict,
 )
+from bot.features.split.batches.order import select_awaited_repos
 from bot.features.split.duplicates import find_duplicates
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
-from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.split.names import (
+    list_destination_repos,
+    resolve_item_name,
+    resolve_repository_field,
+    resolve_repository_name,
+    split_repository_field,
+)
 from bot.features.split.passages.ranges import is_in_plan, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan
+from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.text_check import TextChecker, join_quotable_texts
 from bot.features.split.verified import CheckedIssue, VerifiedProposal
 from bot.features.split.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
+from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
 from bot.text.lazy_pattern import compile_lazily
@@ -132,8 +141,11 @@ class _ProposalVerifier:
         self._audience = audience
         self._by_model = by_model
         self._state = audience.state
-        self._proposed_keys = {issue.key for issue in proposal.issues}
-        self._destinations = {*list_destination_repos(brief.target, audience)} - findings.repos_without_issues
+        self._repos_by_key = {
+            issue.key: resolve_repository_field(issue.repository, audience) for issue in proposal.issues
+        }
+        chosen = list_chosen_repositories(brief, audience)
+        self._destinations = {*list_destination_repos(brief.target, audience, chosen)} - findings.repos_without_issues
         self._plan_lines = read_whole_plan(brief.target, audience).lines
         self._quotable_words = normalize_to_words(join_quotable_texts(brief))
 
@@ -143,19 +155,25 @@ class _ProposalVerifier:
         """
         for flaw in self._find_issue_flaws(issue):
             yield ProposalProblem(issue.key, flaw)
-        repo = resolve_repository_name(issue.repository, self._audience)
+        repos = resolve_repository_field(issue.repository, self._audience)
         for name in issue.needs[:MAX_NEEDS_PER_ISSUE]:
-            if problem := self._check_need(issue.key, name, repo):
+            if problem := self._check_need(issue.key, name, repos):
                 yield problem
 
-    def _check_need(self, key: str, name: str, repo: RepoId | None) -> ProposalProblem | None:
-        """Return the problem that keeps the issue ``key`` in ``repo`` from waiting for ``name``, or None if
+    def _check_need(self, key: str, name: str, repos: Sequence[RepoId]) -> ProposalProblem | None:
+        """Return the problem that keeps the issue ``key`` in ``repos`` from waiting for ``name``, or None if
         there is none.
         """
-        if name in self._proposed_keys:
-            return None
+        if name in self._repos_by_key:
+            outside = (repo for repo in repos if not may_readers_know(self._state, self._brief.target.repo, repo))
+            is_hidden = any(
+                not may_readers_know(self._state, needed, repo)
+                for repo in outside
+                for needed in select_awaited_repos(repo, repos, self._repos_by_key[name])
+            )
+            return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM) if is_hidden else None
         item = resolve_item_name(name, self._audience)
-        if item is None or (repo is not None and not may_readers_know(self._state, item.repo, repo)):
+        if item is None or not all(may_readers_know(self._state, item.repo, repo) for repo in repos):
             return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM)
         if self._brief.target in {item, *find_reachable(item, self._audience.work.list_awaited_items)}:
             return ProposalProblem(key, ProposalFlaw.CYCLE, item)
@@ -176,7 +194,7 @@ class _ProposalVerifier:
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
         heirs: dict[str, CheckedIssue] = {}
         for key, heir in kept.items():
-            needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repo)]
+            needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repos)]
             skipped = list_absent_needs(heir.issue.needs, absent)
             lines = tuple(line for dropped_key in skipped for line in dropped[dropped_key].lines)
             checked = self.normalize_issue(replace(heir.issue, needs=tuple(needs[:MAX_NEEDS_PER_ISSUE])))
@@ -189,16 +207,15 @@ class _ProposalVerifier:
         """
         audience = self._audience
         line_ids = {fact.id for fact in self._brief.theory}
-        repo = resolve_repository_name(issue.repository, audience)
-        assert repo is not None
-        after = tuple(dict.fromkeys(need for need in issue.needs if need in self._proposed_keys))
+        repos = resolve_repository_field(issue.repository, audience)
+        after = tuple(dict.fromkeys(need for need in issue.needs if need in self._repos_by_key))
         named_items = (resolve_item_name(need, audience) for need in issue.needs if need not in after)
         items = tuple(dict.fromkeys(filter(None, named_items)))
         skills = dict.fromkeys(map(normalize_skill_name, issue.skills))
         roster_skills = list_roster_skills(audience)
         cleaned = replace(
             issue,
-            repository=str(audience.render_repo_name(repo)),
+            repository=", ".join(str(audience.render_repo_name(repo)) for repo in repos),
             title=" ".join(issue.title.split()),
             body=issue.body.strip(),
             skills=tuple(skill for skill in skills if skill in roster_skills or not (roster_skills and self._by_model)),
@@ -207,7 +224,7 @@ class _ProposalVerifier:
             lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
             passages=join_ranges(issue.passages, self._plan_lines),
         )
-        return CheckedIssue(cleaned, repo, after, items)
+        return CheckedIssue(cleaned, repos[0], after, items, further_repos=tuple(repos[1:]))
 
     def list_left_out(self, entries: Sequence[LeftOut], covered: Container[str]) -> tuple[LeftOut, ...]:
         """Return the open lines that are not ``covered``, and then the model's verdicts on other parts of the plan.
@@ -253,17 +270,22 @@ class _ProposalVerifier:
             yield ProposalFlaw.NO_QUOTE
         if is_models_task_for_agent and not _LIST_ITEM.search(issue.body):
             yield ProposalFlaw.NO_CRITERIA
-        repo = resolve_repository_name(issue.repository, self._audience)
-        destination_audience = self._audience
-        if repo is None or repo not in self._destinations:
+        names = split_repository_field(issue.repository)
+        repos = [resolve_repository_name(name, self._audience) for name in names]
+        destinations = [repo for repo in dict.fromkeys(repos) if repo is not None and repo in self._destinations]
+        if len(destinations) > MAX_CHOSEN_REPOSITORIES:
+            yield ProposalFlaw.TOO_MANY
+            return
+        if not repos or not self._destinations.issuperset(repos):
             yield ProposalFlaw.REPOSITORY
-        else:
-            repository = self._state.repositories[repo].snapshot
-            destination_audience = Audience(
-                self._state, destination_audience.words, destination_audience.pages, repository
-            )
+        readers = [self._build_readers(repo) for repo in destinations] or [self._audience]
         for text in (issue.title, issue.body, *issue.skills):
-            yield from self._text_checker.find_flaws(text, destination_audience)
+            yield from self._text_checker.find_flaws(text, *readers)
+
+    def _build_readers(self, repo: RepoId) -> Audience:
+        return Audience(
+            self._state, self._audience.words, self._audience.pages, self._state.repositories[repo].snapshot
+        )
 
     def _is_quote_from_plan(self, quote: str) -> bool:
         """Return whether ``quote`` is a long enough passage of the quotable texts, or a whole open line of the plan."""

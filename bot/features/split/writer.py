@@ -13,17 +13,19 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
+from bot.features.split.batches.entry import build_entry
+from bot.features.split.batches.remarks import describe_reach
 from bot.features.split.copying import do_passages_add_to
 from bot.features.split.coverage import PlanCoverage
 from bot.features.split.earlier_work.waits import describe_waits
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.left_out import render_as_code, render_left_out_sections
 from bot.features.split.lookups import map_open_lines_to_starts
-from bot.features.split.names import resolve_repository_name
+from bot.features.split.names import abridge_repositories, resolve_repository_name
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.repositories import list_chosen_repositories, list_plan_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines
-from bot.features.split.texts import TEXTS
+from bot.features.split.texts import TEXTS, render_split_problem
 from bot.features.split.verified import CheckedIssue, VerifiedProposal, drop_issue
 from bot.features.split.verify import verify_proposal
 from bot.features.split.wish import get_unticked_titles
@@ -99,11 +101,18 @@ def render_proposal(
     return replace(writer.render_from_units(signature, files), fault=fault)
 
 
+def render_without_planning(brief: Brief, script: str, audience: Audience) -> RenderedProposal:
+    """Render the proposal of a split with ``--no-plan``. ``script`` is the value of ``--script``."""
+    return _ProposalRenderer(brief, audience, script).render_batch(TEXTS[audience.language].without_planning())
+
+
 class _ProposalRenderer:
     """Renders the Markdown of the split proposal for one plan."""
 
-    def __init__(self, brief: Brief, audience: Audience) -> None:
+    def __init__(self, brief: Brief, audience: Audience, script: str = "") -> None:
         self._brief = brief
+        self._script = script
+        self._is_batch = False
         self._audience = audience
         self._say = TEXTS[audience.language]
         entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
@@ -121,11 +130,28 @@ class _ProposalRenderer:
         split = UnitSplitter(self._brief, self._audience).split(self._find_similar_work(), files)
         if len(split.issues) > MAX_PROPOSED_ISSUES:  # Checking hundreds of them takes seconds.
             raise NoDraft(CrewFault.TOO_LONG, issue_count=len(split.issues))
+        if len(split.issues) == 1 and not (self._brief.theory or split.held) and self._brief.chosen_repositories[1:]:
+            return self.render_batch(signature)
         signature = Markdown("\n\n").join((signature, *split.remarks))
         brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
         issues = tuple(remove_flawed_lines(issue, brief, self._audience) for issue in split.issues)
         verified = verify_proposal(Proposal(issues, ()), brief, self._audience, by_model=False)
         return self.render(verified, signature, split.possible_duplicates, split.held)
+
+    def render_batch(self, signature: Markdown) -> RenderedProposal:
+        """Render one entry for all chosen repositories. A flaw in the person's words is theirs to edit."""
+        entry = build_entry(self._brief, self._audience)
+        if entry is None:
+            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+        self._is_batch = True
+        remarks = [signature]
+        if self._script:
+            remarks.append(self._say.by_script(key=entry.issue.key, profile=self._script))
+        brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
+        for problem in verify_proposal(Proposal((entry.issue,), ()), brief, self._audience, by_model=False).problems:
+            why = render_split_problem(problem.key, problem.flaw.value, problem.item, self._audience)
+            remarks.append(self._say.needs_edit(why=why))
+        return self.render(VerifiedProposal((entry,), (), ()), "\n\n".join(remarks), {})
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:
         """Return, for each line that resembles a linked item, that item.
@@ -177,6 +203,7 @@ class _ProposalRenderer:
         needs = {checked.issue.key: checked.waits_for for checked in issues}
         opening = (
             f"## {self._say.title()}\n\n{signature}",
+            *describe_reach(issues, self._brief.target, self._audience),
             *self._warn_of_repos_without_issue(issues),
             *describe_waits(needs, [self._brief.target], self._audience, is_proposed=True),
             *self._describe_manual_steps(written),
@@ -187,7 +214,9 @@ class _ProposalRenderer:
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
         repeated = {
-            checked.issue.key: item for checked in issues if (item := self._coverage.find_repeated_issue(checked.issue))
+            checked.issue.key: item
+            for checked in issues
+            if not self._is_batch and (item := self._coverage.find_repeated_issue(checked.issue))
         }
         link_item = self._audience.render_item_link
         remarks = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
@@ -232,7 +261,7 @@ class _ProposalRenderer:
         self, issues: Sequence[CheckedIssue], verified: VerifiedProposal, similar: Iterable[IssueId]
     ) -> tuple[IssueId, ...]:
         """List the repositories and items that the proposal names."""
-        repos = (*(checked.repo for checked in issues), *self._find_repos_of_cited_files(verified))
+        repos = (*(repo for checked in issues for repo in checked.repos), *self._find_repos_of_cited_files(verified))
         repos += tuple(self._list_repos_without_issue(issues))
         cites = {IssueId(repo, 0) for repo in repos}
         cites.update(similar, (problem.item for problem in verified.problems if problem.item))
@@ -253,7 +282,7 @@ class _ProposalRenderer:
         keys = [
             checked.issue.key
             for checked in issues
-            if not self._may_copy_into(checked.repo)
+            if not all(map(self._may_copy_into, checked.repos))
             and do_passages_add_to(checked.issue.body, checked.issue.passages, whole)
         ]
         if whole.lacks_file:
@@ -275,7 +304,7 @@ class _ProposalRenderer:
     def _list_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> list[RepoId]:
         """List the repositories that the plan is meant for, but that neither have nor get work."""
         covered = {work.repo for work in self._audience.work.find_parts(self._brief.target)}
-        covered.update(checked.repo for checked in issues)
+        covered.update(repo for checked in issues for repo in checked.repos)
         return [repo for repo in self._list_meant_repos(issues) if repo not in covered]
 
     def _warn_of_repos_without_issue(self, issues: Sequence[CheckedIssue]) -> Iterator[str]:
@@ -347,7 +376,9 @@ class _ProposalRenderer:
         ]
         yield [checklist, *self._render_graph(issues), editing_help, *blocks]
         keys_with_copy = {
-            checked.issue.key for checked in issues if checked.issue.passages and self._may_copy_into(checked.repo)
+            checked.issue.key
+            for checked in issues
+            if checked.issue.passages and all(map(self._may_copy_into, checked.repos))
         }
         for form in chain([written], list_shorter_forms(written, keys_with_copy)):
             names = ", ".join(issue.key for issue in form if issue not in written)
@@ -359,7 +390,9 @@ class _ProposalRenderer:
         """Yield the graph of the dependencies with its caption, unless it could show only some of them."""
         audience = self._audience
         proposed = [checked.issue for checked in issues]
-        labels = {issue.key: f"{issue.key} {issue.repository}: {issue.title}" for issue in proposed}
+        labels = {
+            issue.key: f"{issue.key} {abridge_repositories(issue.repository)}: {issue.title}" for issue in proposed
+        }
         for item in (item for checked in issues for item in checked.waits_for):
             name = str(audience.render_short_name(item))
             labels[name] = f"{name} {audience.get_title_text(item) or ''}"
@@ -386,6 +419,7 @@ class _ProposalRenderer:
             body=issue.body,
             is_manual=issue.is_manual or has_manual_mark(issue.title),
             passages=issue.passages if self._may_name_passages else (),
+            script=self._script,
         )
 
     def _render_left_out_lines(

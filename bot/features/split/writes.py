@@ -3,6 +3,7 @@
 All writes for one plan are done in order.
 """
 
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -10,8 +11,8 @@ from typing import Any
 
 from bot.features.split import comment
 from bot.features.split.copying import append_passages
-from bot.features.split.facts import SPLIT_ISSUES, SPLITS, Split, update_split_part
-from bot.features.split.names import list_destination_repos
+from bot.features.split.facts import SPLIT_ISSUES, SPLITS, Split, list_awaited_parts, update_split_part
+from bot.features.split.names import may_file_for_plan
 from bot.features.split.origin import (
     digest_plan_entries,
     find_origin_plan,
@@ -29,9 +30,9 @@ from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, postpone_or_give_up, send_and_classify
 from bot.github.writes.marker import append_marker, find_marker, is_kept_comment_marker, is_same_body
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED, IssueFiled, NewIssue, close_duplicate_issues, file_issue
-from bot.github.writes.own_comments import build_repository_path
+from bot.github.writes.own_comments import build_repository_path, build_thread_path
 from bot.github.writes.single_call import skip_if_no_call_planned
-from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.github.writes.task import GivenUp, WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
@@ -52,8 +53,12 @@ from bot.state.visibility import may_show_code
 from bot.text.section import strip_sections
 from bot.text.skills import normalize_skill_name
 from bot.text.templates import Markdown
-from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
+from bot.vocabulary import DraftId, Index, Instant, IssueId, Language, RepoId
 from bot.work.manual_steps import MANUAL_STEP_LABEL
+
+MAX_RETRIES_IN_BATCH = 3
+_SERVER_ERROR = re.compile(r"\A5[0-9]{2}\b")
+"""Matches the reason of a write that GitHub has failed. A rate limit or a lost network is waited for."""
 
 
 @kind("file-part")
@@ -114,6 +119,8 @@ class NewPart(NewIssue):
     """Tests whether an issue that ecos created is this same issue, from a split that the ledger lacks."""
     since: Instant = Instant(0)
     """Only the issues that changed since this time are tested with ``repeats``."""
+    probe: Call | None = None
+    """In a batch, a request for the plan. If GitHub answers that, only the issue's repository is failing."""
 
 
 class _IssueWithMilestone(IssueWithLabels):
@@ -136,18 +143,21 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
     split = _find_split(action, audience.state)
     if split is None:
         return task
-    repo = split.get_part(action.key).repo
-    if repo not in list_destination_repos(action.item, audience):
+    part = split.get_part(action.key)
+    repo = part.repo
+    if repo not in state.repositories or not may_file_for_plan(
+        repo, action.item.repo, state, is_chosen=part.hides_plan
+    ):
         return task
     issues = comment.parse_proposal(audience.words(split.body) or "").issues
-    issue = next((proposed for proposed in issues if proposed.key == action.key), None)
+    issue = next((proposed for proposed in issues if proposed.key == part.entry), None)
     repository = state.repositories[repo]
     if issue is None or repository.installation is None:
         return task
     language = replace(audience, where=repository.snapshot).language
     texts = TEXTS[language]
     body = issue.body
-    passages = split.get_part(action.key).passages
+    passages = part.passages
     if passages and split.plan_version and may_show_code(state, action.item.repo, repo):
         whole = read_plan_version(split.plan_version, audience.words)
         if whole.lacks_file or not whole.text:
@@ -156,9 +166,11 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
     footer = texts.footer(
         name=Markdown(str(get_issue_ref(state, action.item))), draft=split.draft, login=split.by.login
     )
+    if part.hides_plan:
+        footer = texts.footer_without_plan()
     skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
     label = MANUAL_STEP_LABEL if issue.is_manual else state.policy.agent_rules.runner_label
-    labels = tuple(dict.fromkeys(filter(None, (*skills, label))))
+    labels = tuple(dict.fromkeys(filter(None, (*skills, None if part.script else label))))
     if issue.is_manual:
         body += f"\n\n{texts.manual_note(label=label)}"
     return replace(
@@ -179,18 +191,21 @@ def _prepare_filing(task: WriteTask, action: FilePart, audience: Audience) -> Wr
     split = _find_split(action, audience.state)
     if split is None or (split.undone and not task.tries.count):
         return task
-    if any(split.get_part(key).item is None for key in split.get_part(action.key).after):
+    part = split.get_part(action.key)
+    earlier_issues = [earlier.item for earlier in list_awaited_parts(part, split.parts)]
+    if None in earlier_issues:
         return task
     prepared = _attach_issue_content(task, action, audience)
     if not isinstance(prepared.plan, NewIssue):
         return prepared
-    part = split.get_part(action.key)
     line_digests = _digest_lines_of_issue(action, audience)
-    siblings = filter(None, (split.get_part(key).item for key in part.after))
-    details = render_hidden_details(line_digests, (*siblings, *part.waits_for))
+    blockers = (*filter(None, earlier_issues), *part.waits_for)
+    details = "" if part.hides_plan else render_hidden_details(line_digests, blockers)
     is_same_issue = partial(_is_same_issue, action, prepared.plan.title, line_digests, audience.state)
     since = audience.state.items[action.item].created_at
     plan = NewPart(prepared.plan.title, prepared.plan.labels, is_same_issue, since)
+    if part.is_in_batch:
+        plan = replace(plan, probe=Call(task.installation, "GET", build_thread_path(task)))
     return replace(prepared, plan=plan, text=f"{prepared.text}{details}")
 
 
@@ -213,12 +228,27 @@ def _is_same_issue(
     """
     item = IssueId(action.repo, issue.number)
     origin = parse_split_origin(issue.body or "")
+    if origin is None and SPLITS.of(state)[action.item].get_part(action.key).hides_plan:
+        is_unknown = item not in SPLIT_ISSUES.of(state) and issue.state == "open"
+        has_footer = any(TEXTS[language].footer_without_plan() in (issue.body or "") for language in Language)
+        return is_unknown and has_footer and issue.title == title
     if origin is None or find_origin_plan(origin, state) != action.item:
         return False
     is_sibling = any(part.item == item for part in SPLITS.of(state)[action.item].parts)
     if is_sibling or SPLIT_ISSUES.of(state).get(item) or issue.extract_marks().not_planned:
         return False
     return issue.title == title or bool(origin.lines & line_digests)
+
+
+async def _file_or_leave_out(task: WriteTask) -> WriteResult:
+    """Create the issue. In a batch, give up a repository that keeps failing, since all later issues wait for it."""
+    result = await _file_unless_present(task)
+    probe = task.plan.probe if isinstance(task.plan, NewPart) else None
+    if not isinstance(result, WritePostponed) or probe is None or task.tries.failure_count < MAX_RETRIES_IN_BATCH:
+        return result
+    if _SERVER_ERROR.search(result.reason) and isinstance(await send_and_classify(task, probe), CallSuccess):
+        return GivenUp(result.reason, result.uncertain)
+    return result
 
 
 async def _file_unless_present(task: WriteTask) -> WriteResult:
@@ -346,7 +376,7 @@ WRITES = (
         target=make_item_target("split"),
         priority=WritePriority.ONCE,
         late_write_harm=LateWriteHarm.TWIN,
-        perform=_file_unless_present,
+        perform=_file_or_leave_out,
         settle=close_duplicate_issues,
         describe=lambda action, log: (
             f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"

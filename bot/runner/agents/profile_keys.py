@@ -268,6 +268,7 @@ def _parse_path_pattern(entry: Entry) -> str:
 PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "command": _parse_non_repository_command,
     "arguments": _parse_arguments,
+    "script": Entry.parse_boolean,
     "acp": Entry.parse_boolean,
     "output": lambda entry: entry.parse_choice(READERS_BY_FORMAT),
     "success_codes": lambda entry: tuple(map(_parse_exit_code, entry.iter_list("[1, 2]"))),

@@ -39,6 +39,7 @@ class AgentLaunchProfile:
     name: str
     command: Command = ()
     arguments: Command = ()
+    script: bool = False
     acp: bool = False
     output: str = "text"
     success_codes: tuple[int, ...] = ()
@@ -73,7 +74,7 @@ class AgentLaunchProfile:
     fallback_profiles: tuple["AgentLaunchProfile", ...] = ()
     """The settings with which that fallback starts, then those of its fallback, and so on."""
     predecessor: "AgentLaunchProfile | None" = None
-    """In the settings of a fallback, the profile whose work it continues."""
+    """The profile whose test commands apply too: the one before a fallback, or for a script the set-up's agent."""
     folder: Path = _SHIPPED_PROFILES_FILE.parent
     """The folder of the file that defines this profile."""
 
@@ -199,10 +200,19 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         name: replace(profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles))
         for name, profile in profiles.items()
     }
+    if agent := profiles.get(environment.get(AGENT_VARIABLE, "").strip()):
+        profiles |= {name: _share_tests(script, agent) for name, script in profiles.items() if script.script}
     return {
         name: replace(profile, fallback_profiles=tuple(_resolve_fallbacks(profile, profiles)))
         for name, profile in profiles.items()
     }
+
+
+def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
+    """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
+    if agent.script or (agent.has_wrapper and not script.has_wrapper):
+        return script
+    return replace(script, predecessor=agent, siblings=script.siblings or agent.siblings)
 
 
 def _add_chosen_reviewer(
@@ -211,7 +221,7 @@ def _add_chosen_reviewer(
     """Give the agent of the set-up the reviewer that was chosen there, unless its profile has that key."""
     author = profiles.get(environment.get(AGENT_VARIABLE, "").strip())
     name = environment.get(REVIEWER_VARIABLE, "").strip().casefold()
-    if author is None or author.reviewer is not None or name in ("", NO_AGENT):
+    if author is None or author.script or author.reviewer is not None or name in ("", NO_AGENT):
         return profiles
     if name not in profiles:
         raise Misconfigured(
@@ -298,6 +308,13 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
     return profiles[name]
 
 
+def require_script(profile: AgentLaunchProfile) -> AgentLaunchProfile:
+    """Return ``profile``, which a proposal names as its script. Raises Misconfigured if it is an agent."""
+    if not profile.script:
+        raise Misconfigured(f"the profile {profile.name} is no script: name another, or give it `script: true`")
+    return profile
+
+
 def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -> dict[str, AgentLaunchProfile]:
     """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
@@ -312,9 +329,20 @@ def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -
         if name in profiles and profiles[name].fallback:
             with _collect_mistake(mistakes):
                 _check_fallback(name, dict(entry.iter_mapping(""))["fallback"], profiles, {*shipped, *entries})
+        if name in profiles:
+            with _collect_mistake(mistakes):
+                _refuse_script_as_helper(profiles[name], entry, profiles)
     if mistakes:
         raise ConfigMistakes(mistakes)
     return profiles
+
+
+def _refuse_script_as_helper(
+    profile: AgentLaunchProfile, entry: Entry, profiles: Mapping[str, AgentLaunchProfile]
+) -> None:
+    for helper in (profile.reviewer, profile.fallback):
+        if helper in profiles and profiles[helper].script:
+            raise entry.build_key_mistake(f"{helper} is a script, and can be no reviewer or fallback: name an agent")
 
 
 def _check_reviewer_exists(profile: AgentLaunchProfile, entry: Entry, names: set[str]) -> None:
@@ -382,6 +410,8 @@ def _parse_profile(
             profile = replace(profile, **{key: parsed_value})
     if not profile.command and len(mistakes) == earlier_mistake_count:
         raise entry.build_key_mistake("say what to start, such as command: [my-agent, --yes], or extends: claude")
+    if profile.script and (profile.reviewer or profile.fallback or profile.acp):
+        raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")
     if profile.wrapper and profile.bubblewrap:
         raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
     return profile

@@ -132,7 +132,9 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
         _write_agent_file(job.agent_files_folder / FAILED_OUTPUT_NAME, job.failed_output.read_bytes())
     profile = job.profile
     reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(job.agent_files_folder)
-    run = _SupervisedProgram(job, "the agent", job.build_agent_command(), reader, progress)
+    run = _SupervisedProgram(
+        job, "the script" if profile.script else "the agent", job.build_agent_command(), reader, progress
+    )
     run.max_silence_seconds = profile.silence
     progress.most_dollars = job.dollars
     progress.most_seconds = None if job.minutes is None else 60 * job.minutes

@@ -22,6 +22,7 @@ from bot.runner.attempt.agent_stage import AgentStage
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.judge import WorkJudge
+from bot.runner.attempt.script_stage import ScriptStage
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.trial import prepare_trial
@@ -90,6 +91,7 @@ class AttemptExecutor:
         self._branch_lock = PlanBranchLock(self.claim)
         self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
         self._agent = AgentStage(parts, self.claim, self._blame, self._tester, self._judge)
+        self._script = ScriptStage(parts, self.claim, self._tester, self._judge) if parts.profile.script else None
 
     async def run(self) -> AttemptResult:
         """Run the attempt while renewing its claim, and return its result once no process is left.
@@ -203,17 +205,7 @@ class AttemptExecutor:
                 if result.ending not in (AgentAttemptEnding.TESTS_FAILED, AgentAttemptEnding.REFUSED):
                     return result
                 self._save_result(result)
-            if not self.claim.has_allowance:
-                spent = "time" if job.seconds_left == 0 else "money"
-                return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
-            if not conflicts:
-                await self._branch_lock.release()
-            surroundings = await self._tester.place_surroundings(workspace)
-            if failure := await self._tester.set_up_workspace(workspace, surroundings):
-                if failure.ending in NOT_STARTED_ENDINGS:
-                    return failure
-                self._save_result(failure)
-            return await self._agent.run(workspace, surroundings, await context_task, conflicts)
+            return await self._set_up_and_work(workspace, context_task, conflicts, follows_failure=bool(saved.failure))
         except PlanBranchConflict:
             if not job.turn:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
@@ -222,6 +214,35 @@ class AttemptExecutor:
         finally:
             await self._branch_lock.release()
             await cancel_and_wait(context_task)
+
+    async def _set_up_and_work(
+        self,
+        workspace: Workspace,
+        context: asyncio.Task[ContextReport],
+        conflicts: tuple[str, ...],
+        *,
+        follows_failure: bool,
+    ) -> AttemptResult:
+        """Run the set-up, and then the agent or the script."""
+        if not self.claim.has_allowance:
+            spent = "time" if self.job.seconds_left == 0 else "money"
+            return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
+        if self._script:
+            refusal = await self._script.prepare(
+                workspace, has_conflicts=bool(conflicts), follows_failure=follows_failure
+            )
+            if refusal:
+                return refusal
+        if not conflicts:
+            await self._branch_lock.release()
+        surroundings = await self._tester.place_surroundings(workspace)
+        if failure := await self._tester.set_up_workspace(workspace, surroundings):
+            if failure.ending in NOT_STARTED_ENDINGS:
+                return failure
+            self._save_result(failure)
+        if self._script:
+            return await self._script.run(workspace, surroundings, await context)
+        return await self._agent.run(workspace, surroundings, await context, conflicts)
 
     def _note_hand_over(self, profile: str, ending: str) -> None:
         """Let the agent know how the attempt of another profile has ended, and give it two chances of its own."""

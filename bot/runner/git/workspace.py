@@ -22,7 +22,7 @@ from bot.runner.git.branches import check_not_rejected, choose_branch, find_base
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
-from bot.runner.git.diff import read_diff
+from bot.runner.git.diff import read_diff, read_diff_digest
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues, read_branch_commits
 from bot.runner.git.litter import find_litter
@@ -496,6 +496,25 @@ class Workspace:
             await self._sync_tree_and_record(git)
             return bool(await read_diff(self._clone.git, commit, self.commit))
 
+    async def discard_work(self) -> tuple[str, ...]:
+        """Undo all unpublished work, and return the files that still have conflicts with the base."""
+        async with self._run_locked_step("discard the work on") as git:
+            record = self._record
+            self._save_record(busy=True)
+            tree = await self._open_tree(git)
+            await tree.check_out(record.start, clean=True)
+            conflicts = {path: conflict for path, conflict in record.conflicts.items() if conflict.is_with_base}
+            clean = replace(
+                record,
+                commit=record.start,
+                conflicts=conflicts,
+                had_conflicts=bool(conflicts),
+                reverted_issue=None,
+                set_up=False,
+            )
+            await self._store_commit_and_record(git, clean)
+            return tuple(conflicts)
+
     def copy_record(self) -> WorkspaceRecord:
         """Return the state of the collected work, for :meth:`return_to`."""
         return deepcopy(self._record)
@@ -557,6 +576,12 @@ class Workspace:
             self._save_record(busy=record.busy)
             changed = await read_diff(self._clone.git, record.start, record.commit) if earlier else {}
             return ledger.list_changes(on_disk, earlier, changed)
+
+    async def read_diff_digest(self, commit: str) -> str:
+        """Return the digest of what ``commit`` would bring into the default branch; empty for another base."""
+        if self.base != self.remote.default_branch:
+            return ""
+        return await read_diff_digest(self._clone.git, self._record.base, commit)
 
     async def read_pull_template(self) -> str:
         """Read the repository's template for pull requests; empty if it has none."""

@@ -105,6 +105,8 @@ class LocalProfiles:
         """Prepare the profile ``name`` for a job of its agent. Raises Misconfigured if that agent could not start."""
         try:
             profile = load_local_profile(name, self.folder, self.environment)
+            if profile.script:
+                raise UserMistake(f"{name} is a script, and this needs an agent. To run it, split with --script {name}")
             async with self.open_runner_parts(profile.without_steps()) as parts:
                 parts.check_programs()
             await self._enroll(profile)

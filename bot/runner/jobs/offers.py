@@ -13,8 +13,7 @@ from bot.runner.jobs import kinds
 ALL_KINDS = tuple(module.name for module in pkgutil.iter_modules(kinds.__path__))
 FALLBACK_KINDS = ("merge_test", "pin", "pin_trial", "plan_review", "revert", "user_test", "verdicts")
 """The kinds of jobs that follow from pushed work. A fallback takes no others."""
-_KINDS_OF_SCRIPTS = ("base_test", "merge_test", "pin", "pin_trial", "preflight", "revert", "verdicts")
-"""The kinds of jobs that start no agent."""
+_KINDS_WITH_AGENT = ("command_search", "plan_review", "planning")
 
 
 def offer_profile(
@@ -23,7 +22,7 @@ def offer_profile(
     reviewer = profile.reviewer_profile if reviews_plans else None
     return OfferedProfile(
         name=profile.name,
-        kinds=tuple(kind for kind in job_kinds if kind in _KINDS_OF_SCRIPTS or not profile.script),
+        kinds=tuple(kind for kind in job_kinds if not (profile.script and kind in _KINDS_WITH_AGENT)),
         limits=read_limits(profile),
         has_wrapper=profile.has_wrapper,
         patterns=profile.list_test_patterns(),

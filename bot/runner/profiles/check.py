@@ -63,6 +63,8 @@ async def check_agent(
     progress = supervise.ProgramProgress()
     try:
         program = job.resolve_program(job.build_agent_command())[0]
+        if profile.script:
+            return [ProfileFinding("program", "ok", program)]
         outcome = await trial.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
         return [ProfileFinding("program", "failed", str(error))]

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import FAILURES_OF_WORK, AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repair_triggers import RepairTrigger
@@ -194,6 +194,8 @@ class Run:
     """The profile of the last attempt's runner and its fallbacks, if it has any."""
     used_by_others: tuple[tuple[str, Usage], ...] = ()
     """What the other profiles of a chain have used, since each has limits of its own."""
+    is_scripted: bool = False
+    """Whether a script does the work, which would only repeat a failure."""
 
     def continue_with(self, profile: str, chain: tuple[str, ...]) -> "Run":
         """Return the run as the next attempt of ``profile`` finds it, whose runner has ``chain``."""
@@ -225,6 +227,10 @@ class Run:
     @property
     def is_running(self) -> bool:
         return bool(self.attempts) and self.attempts[-1].ending is None
+
+    @property
+    def has_script_failed(self) -> bool:
+        return self.is_scripted and bool(self.attempts) and self.attempts[-1].ending in FAILURES_OF_WORK
 
     @property
     def waits_for_publishing(self) -> bool:

@@ -8,7 +8,10 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DraftId, IssueId
+from bot.vocabulary import DraftId, Duration, Instant, IssueId
+
+MAX_TIME_TO_CLOSE = Duration(5 * 60_000)
+"""After this time, an unchanged issue that is still open is left to a person."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,3 +36,8 @@ def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | Non
     report = questions[-1]
     is_last_word = report.answer is None and report.at >= run.attempts[-1].began
     return report if report.unchanged_in and is_last_word else None
+
+
+def is_being_closed_unchanged(issue: IssueId, state: State, now: Instant) -> bool:
+    report = find_accepted_no_change(issue, state)
+    return report is not None and now - report.at < MAX_TIME_TO_CLOSE

@@ -1,6 +1,7 @@
 """The table of the issues on which a person has asked an agent to work.
 
-``features/runs`` writes it, and ``features/plan_files`` does for a sentence that needs no plan.
+``features/runs`` writes it. So do ``features/plan_files`` for a sentence that needs no plan, and ``features/split``
+for a script.
 """
 
 from functools import lru_cache
@@ -32,6 +33,8 @@ class RunRequest:
     """Whether the base branch was known to fail, so that the issue may be its fix. This ends when that failure does."""
     at: Instant = Instant(0)
     """When the request was stored."""
+    is_script: bool = False
+    """Whether ``profile`` is a script. It gets only such issues, and no other profile gets or repairs them."""
 
 
 RUN_REQUESTS = FeatureTable("run_requests", IssueId, RunRequest)
@@ -42,6 +45,15 @@ def lacks_required_label(item: IssueId, state: State) -> bool:
     """Return whether ``item`` lacks the label that a runner needs to work on it."""
     label = state.policy.agent_rules.runner_label
     return bool(label and not has_label(item, _get_cached_label_digest(label), state))
+
+
+def find_script(item: IssueId, state: State) -> str:
+    """Return the script that ``item`` was given to, or an empty string. The label gives the issue to agents instead."""
+    request = RUN_REQUESTS.of(state).get(item)
+    if request is None or not request.is_script:
+        return ""
+    is_labelled = state.policy.agent_rules.runner_label and not lacks_required_label(item, state)
+    return "" if is_labelled else request.profile
 
 
 def is_run_requested(item: IssueId, agent: str, state: State) -> bool:

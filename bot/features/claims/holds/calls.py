@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from itertools import islice
 
 from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused, QuestionAsked, QuestionPosted
+from bot.features.claims.holds.confirmation import CloseUnchanged
 from bot.features.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs.second_run import doubt_failures, withhold_question
@@ -19,6 +20,7 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.record.message import MistakeKind, MistakeNoted
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.repairs import WithheldQuestion
 from bot.state.keys import make_item_key
@@ -66,6 +68,8 @@ def _decide_question(call: AskCalled, release_facts: tuple[Fact, ...], situation
         if withheld := withhold_question(question, doubts[0].item, situation.with_facts_applied(facts).known):
             return Decision((*facts, withheld))
     asked = QuestionAsked(item, call.by, call.text, call.not_planned, unchanged_in=call.unchanged_in)
+    if call.unchanged_in and item in BATCH_ISSUES.of(situation.known):
+        return Decision((*facts, asked), (CloseUnchanged(item, call.text),))
     post = QuestionPosted(
         call.by, call.text, call.notified, call.not_planned, needs_no_change=call.unchanged_in is not None
     )

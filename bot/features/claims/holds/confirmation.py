@@ -1,4 +1,4 @@
-"""Closes an issue as completed once a person has confirmed that it needs no change.
+"""Closes an issue as completed that needs no change: once a person has confirmed that, or in a batch at once.
 
 Its question stays open until the issue is closed, so no agent starts meanwhile, and a refused write hides nothing.
 """
@@ -13,7 +13,7 @@ from bot.vocabulary import IssueId, TextId
 
 @kind("close-unchanged")
 class CloseUnchanged(Action):
-    """The action that closes ``item``, since a person agrees with ``question`` that it needs no change."""
+    """The action that closes ``item``, which by ``question`` needs no change."""
 
     item: IssueId
     question: TextId

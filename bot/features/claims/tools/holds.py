@@ -24,6 +24,7 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.batches import BATCH_ISSUES, find_accepted_no_change
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
@@ -129,6 +130,8 @@ class HoldTools:
         if has_withheld_question(item, caller.state):
             message = "Your claim has ended. ecos runs the failed jobs once more, and asks a person if they fail again."
             return build_success(message, caller.describe_status(item))
+        if find_accepted_no_change(item, caller.state):
+            return build_success("Your claim has ended, and ecos closes the issue.", caller.describe_status(item))
         condition = "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"
         message = f"Your claim has ended. {caller.format_item_name(item)} is on hold until a person {condition}."
         if not_notified := sorted(mentioned_logins.keys() - {login.casefold() for login in notified}):
@@ -194,13 +197,16 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
 
 
 def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> IssueId | None:
-    """Return the plan whose joint run ``item`` was about to join, if ``question`` says that it needs no change."""
+    """Return the plan of the joint run or the batch of ``item``, if ``question`` says that it needs no change."""
     member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
-    if member is None or member.pull or not says_no_change_is_needed(question):
+    run = AGENT_RUNS.of(caller.state).get(item)
+    batch = BATCH_ISSUES.of(caller.state).get(item) if run and run.is_running and not run.pull else None
+    group = member or batch
+    if run is None or group is None or (member and member.pull) or not says_no_change_is_needed(question):
         return None
     # An agent also calls an issue done if it finds the unpublished work of an earlier attempt.
-    endings = {attempt.ending for attempt in AGENT_RUNS.of(caller.state)[item].attempts[:-1]}
-    return member.plan if endings <= _ENDINGS_WITHOUT_WORK else None
+    endings = {attempt.ending for attempt in run.attempts[:-1]}
+    return group.plan if run.is_scripted or endings <= _ENDINGS_WITHOUT_WORK else None
 
 
 def _check_question(caller: Caller, item: IssueId, text: str) -> None:

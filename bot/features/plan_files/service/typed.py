@@ -21,6 +21,7 @@ from bot.features.split.choice.fetching import fetch_choice_facts
 from bot.features.split.choice.rule import read_selectors
 from bot.features.split.choice.selectors import asks_for_users
 from bot.features.split.facts import SPLITS
+from bot.features.split.plan_header import lists_work
 from bot.features.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
@@ -69,14 +70,16 @@ async def prepare_typed_plan(
     placement = await _place(calls, replace(typed, text=text), visible, is_operator=is_operator)
     state = calls.replica.state
     home = placement.repos[0]
-    file = PlanFile(plan, "", home, None, None, given=placement.repos, is_plan=typed.is_plan)
+    is_batch = not typed.is_plan and bool(placement.repos[1:] or typed.script)
+    file = PlanFile(plan, "", home, None, None, given=placement.repos, is_plan=typed.is_plan or is_batch)
     is_planned = has_planner(calls.ports, typed.agent)
     issue_count = None
+    if not typed.is_plan:
+        require_one_issue(file)
     if file.is_plan:
         file, issue = _identify_plan(file, calls)
-        issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned)
+        issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned or is_batch)
     else:
-        require_one_issue(file, state)
         issue = find_requested_issue(file, state, calls.ports.history.get_text)
     split = SPLITS.of(state).get(issue) if issue else None
     drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
@@ -96,6 +99,7 @@ async def prepare_typed_plan(
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
         is_plan=file.is_plan,
+        is_batch=is_batch or (issue_count == 1 and bool(placement.repos[1:]) and not lists_work(plan.text)),
         is_one_issue=issue_count == 1,
         issue=str(get_issue_ref(state, issue)) if issue else None,
         draft=drafts[-1] if drafts else None,

@@ -1,7 +1,7 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.features.preflight.report import Preflight, PreflightFinding, Problem
-from bot.features.preflight.texts import classify_base_test, describe_finding
+from bot.features.preflight.texts import classify_base_test, describe_finding, join_missing_tests
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
@@ -14,6 +14,7 @@ _GITHUB_PROBLEMS = (
     Problem.FORBIDDING_RULE,
     Problem.NO_MERGE_METHOD,
     Problem.NOT_ADOPTED,
+    Problem.WRITE_LIMIT,
     Problem.OUTSIDE_USERS,
 )
 """The problems that only the bot finds. Their usual sentences tell of no machine."""
@@ -23,7 +24,7 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
     """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
     texts = TEXTS[language]
     names = preflight.repositories
-    warnings = [_render_finding(finding, names, language) for finding in preflight.findings]
+    warnings = [_render_finding(finding, names, language) for finding in join_missing_tests(preflight.findings)]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
     results = list[Markdown]()
@@ -49,5 +50,9 @@ def _render_finding(finding: PreflightFinding, repositories: tuple[str, ...], la
     if finding.problem in _GITHUB_PROBLEMS:
         quoted = PreflightFinding(finding.problem, f"`{finding.subject}`", finding.detail)
         return Markdown(describe_finding(quoted, language))
+    if finding.problem is Problem.NO_TESTS and "," in finding.subject:
+        return TEXTS[language].without_tests(
+            repositories=[name for name in finding.subject.split(", ") if name in repositories]
+        )
     repository = finding.subject if finding.subject in repositories else ""
     return TEXTS[language].finding(problem=finding.problem.value, repository=repository)

@@ -46,7 +46,7 @@ class MachineChecks:
         self._board = calls.ports.job_board
         self._base_tests = base_tests
         self._numbers = count(1)
-        self._checks: dict[tuple[str, tuple[str, ...], bool], _Check] = {}
+        self._checks: dict[tuple[str, tuple[str, ...], bool, tuple[str, ...]], _Check] = {}
 
     async def check_machines(self, caller: Caller, order: MachineOrder) -> Preflight:
         """Return the machines' part of a preflight. This waits only for runners that are there to take a job."""
@@ -86,7 +86,7 @@ class MachineChecks:
 
     async def _run_check(self, owner: str, order: MachineOrder, repos: Mapping[str, RepoId]) -> _Check:
         """Post the check of ``owner``, or join the same one, and return it as it is after the wait."""
-        key = owner, tuple(repos), order.test_bases
+        key = owner, tuple(repos), order.test_bases, order.scripts
         check = self._checks.get(key)
         if check is None or (check.has_ended.is_set() and (check.report is None or self._has_runner(check))):
             check = self._checks[key] = self._post_check(owner, replace(order, repositories=tuple(repos)), repos)

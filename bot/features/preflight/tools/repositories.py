@@ -8,10 +8,12 @@ from bot.errors import UserMistake
 from bot.features.claims.barriers import list_agent_issues
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.split.comment import parse_proposal
-from bot.features.split.names import resolve_repository_name
+from bot.features.split.names import resolve_repository_field
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.snapshots import RepositorySnapshot
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId, RepoName
 from bot.work.runnable import is_plan, list_issues_to_run
@@ -34,11 +36,20 @@ def list_work_repositories(caller: Caller, plan: IssueId | None) -> list[RepoId]
         issues = list_agent_issues(caller.state)
     else:
         issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
-    repos = {issue.repo for issue in issues}.union(_list_proposed_repositories(caller, plan))
+    repos = {issue.repo for issue in issues}.union(repo for repo, _ in list_proposed_work(caller, plan))
     return sorted(repos & caller.sees)
 
 
-def _list_proposed_repositories(caller: Caller, plan: IssueId | None) -> Iterator[RepoId]:
+def find_plan_scripts(caller: Caller, plan: IssueId) -> set[str]:
+    """Return the script of each open or proposed issue of ``plan``. An empty name stands for the agents."""
+    work = caller.build_work_model()
+    issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
+    scripts = {find_script(issue, caller.state) for issue in issues}
+    return scripts.union(script for _, script in list_proposed_work(caller, plan))
+
+
+def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[RepoId, str]]:
+    """Yield the repository and the script, if any, of each proposed issue that is not for a person."""
     state = caller.state
     for draft in OPEN_DRAFTS.of(state).values():
         home = state.repositories.get(draft.item.repo)
@@ -46,6 +57,6 @@ def _list_proposed_repositories(caller: Caller, plan: IssueId | None) -> Iterato
             continue
         audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
         for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
-            repo = resolve_repository_name(issue.repository, audience)
-            if repo is not None and not issue.is_manual:
-                yield repo
+            script = issue.script if AGENT_NAME_PATTERN.fullmatch(issue.script) else ""
+            if not issue.is_manual:
+                yield from ((repo, script) for repo in resolve_repository_field(issue.repository, audience))

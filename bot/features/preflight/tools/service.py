@@ -29,9 +29,15 @@ from bot.features.preflight.rights import check_app_permissions, check_token_sco
 from bot.features.preflight.tools.base_tests import BaseTestJobs
 from bot.features.preflight.tools.machine_checks import MachineChecks
 from bot.features.preflight.tools.outside_users import check_outside_users
-from bot.features.preflight.tools.repositories import list_work_repositories, resolve_repository
+from bot.features.preflight.tools.repositories import (
+    find_plan_scripts,
+    list_proposed_work,
+    list_work_repositories,
+    resolve_repository,
+)
 from bot.features.preflight.tools.searches import CommandSearches
 from bot.features.preflight.tools.time_limit import run_quick_check
+from bot.features.preflight.write_limit import check_write_limit
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.handlers import RunService
 from bot.frozen import replace
@@ -96,6 +102,9 @@ class PreflightService:
             searched = [] if plan else await self._list_searched_repositories(caller)
             repos = sorted({*list_work_repositories(caller, plan), *searched})
         profiles = [row for row in listing.profiles if _find_served_repositories(row.name, state) & {*repos}]
+        scripts = (plan and find_plan_scripts(caller, plan)) or {""}
+        needs_agent = "" in scripts
+        profiles = [row for row in profiles if needs_agent or row.name in scripts]
         connected_names = self.find_connected_profiles(caller, plan, is_new_issue=bool(params.repository))
         connected = [row for row in profiles if row.name in connected_names]
         # A server on which no runner has ever worked may be meant only for people.
@@ -107,15 +116,18 @@ class PreflightService:
             repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
             test_bases=params.test_bases,
             profiles=tuple(agent.profile for agent in agents),
-            are_connected=bool(connected),
+            are_connected=bool(connected) or not needs_agent,
+            scripts=tuple(sorted(filter(None, scripts))),
         )
         if connected or self.editor or leaves_job:
             of_github, of_machine = await asyncio.gather(_check_github(caller, repos), self._ask_runner(caller, order))
         else:
             of_github = await _check_github(caller, repos)
             of_machine = Preflight()
+        starts_by_itself = self.editor and not (needs_agent or connected)  # `ecos up` starts scripts.
         findings = (
-            *_check_agents(connected, repos, caller),
+            *(() if starts_by_itself else _check_agents(connected, repos, caller)),
+            *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),
             *of_github,
             *_check_adoption(repos, state),
             *(check_outside_users(caller, repos, plan) if plan else ()),
@@ -153,9 +165,10 @@ class PreflightService:
         """Return the profiles of the connected runners, without those that were started for other work."""
         work = caller.build_work_model()
         profiles = set()
+        scripts = find_plan_scripts(caller, plan) if plan else set()
         for runner in self._run_service.collect_live_facts().runners:
             only_item = runner.plan or runner.issue
-            if only_item and is_new_issue:
+            if (only_item and is_new_issue) or (runner.is_script and runner.profile not in scripts):
                 continue
             if not (plan and only_item) or plan in (only_item, *find_contained_work(only_item, work)):
                 profiles.add(runner.profile)

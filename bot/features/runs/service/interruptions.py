@@ -8,6 +8,7 @@ from bot.features.runs.merge_hold import WAITS_TO_MERGE_MESSAGE, would_push_to_h
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
+from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
@@ -23,6 +24,8 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
     state = caller.state
     if is_standing_back(state):
         return AgentAttemptEnding.STOPPED, "another installation of ecos goes on"
+    if find_accepted_no_change(item, state):
+        return AgentAttemptEnding.ASKED, "it needs no change"
     if item.repo not in caller.works or not is_open_issue_in_served_repo(item, state):
         return AgentAttemptEnding.STOPPED, "the issue is closed or gone"
     if has_own_stop(item, state) or find_stopped_plan(item, build_work_for_readers(state, None)):

@@ -10,6 +10,7 @@ from bot.features.runs.turns.live_facts import Runner
 from bot.frozen import replace
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
 from bot.vocabulary import Duration, Instant, IssueId
@@ -35,6 +36,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         declared_limits=convert_limits_to_settings(request.limits),
         can_join=request.can_join,
         lacks_disk_space=request.lacks_disk_space,
+        is_script=request.is_script,
     )
 
 
@@ -122,7 +124,10 @@ class KnownRunners:
         """
         runners = {
             (profile, booking.runner): Runner(
-                profile, booking.runner, repos=frozenset(find_agent_repositories(agent, state))
+                profile,
+                booking.runner,
+                repos=frozenset(find_agent_repositories(agent, state)),
+                is_script=find_script(booking.item, state) == profile,
             )
             for profile, booking in _list_bookings_by_first_profile(state)
             if (agent := find_agent_by_name(profile, state))

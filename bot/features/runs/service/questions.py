@@ -2,11 +2,12 @@
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.features.runs.texts import render_question
+from bot.features.runs.texts import render_question, render_script_question
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
     InterventionReason,
 )
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import IssueId, Language
 
@@ -20,4 +21,11 @@ def build_question_texts(
     calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
 ) -> tuple[Text, ...]:
     """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
-    return (calls.build_text(render_question(need, get_item_language(caller, item)), item),) if need else ()
+    if need is None:
+        return ()
+    language = get_item_language(caller, item)
+    if find_script(item, caller.state):
+        question = render_script_question(need, caller.state.policy.agent_rules.runner_label, language)
+    else:
+        question = render_question(need, language)
+    return (calls.build_text(question, item),)

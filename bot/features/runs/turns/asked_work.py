@@ -53,7 +53,7 @@ def _list_given_plans(given_issues: set[IssueId], work: WorkModel, runners: Sequ
     for runner in runners:
         if named_item := runner.plan or runner.issue:
             yield named_item
-        elif runner.is_described and not state.policy.agent_rules.runner_label:
+        elif runner.is_described and not (runner.is_script or state.policy.agent_rules.runner_label):
             yield from (master for master in work.masters if runner.works_in(master.repo))
     parents = {parent for issue in given_issues for parent in work.find_containing_items(issue)}
     for plan in filter(work.is_open, parents):

@@ -8,6 +8,7 @@ from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.state.feature_tables.claims import GIVEN_BACK_BY, ClaimHolder
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
 
@@ -33,6 +34,8 @@ class Eligibility:
     def find_obstacle(self, issue: IssueId) -> TurnCause | None:
         """Return why ``issue`` is not for this runner, or None if it is."""
         runner = self._runner
+        if find_script(issue, self._state) != runner.script:
+            return TurnCause.OTHER_PROFILE
         if barrier := self.barriers.find_barrier(issue):
             return TurnCause(barrier.value)
         if text_obstacle := self._find_text_obstacle(issue):

@@ -15,6 +15,7 @@ from bot.frozen import replace
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
+from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
@@ -106,6 +107,8 @@ class TurnFinder:
                 return Turn(item, TurnCause.MANUAL_STEP)
             case ReasonKind.WAITS | ReasonKind.ORDER | ReasonKind.OPEN_PARTS | ReasonKind.MANUAL_STEP:
                 return self._find_waiting_turn(item, kinds)
+            case ReasonKind.QUESTION if is_being_closed_unchanged(item, self._state, self.work.now):
+                return Turn(item, TurnCause.CATCHING_UP)
             case ReasonKind.QUESTION if find_unconfirmed_no_change(item, self._state):
                 return Turn(item, TurnCause.NO_CHANGE)
             case ReasonKind.WORK_REMOVED:

@@ -1,12 +1,14 @@
 """Checks those conditions for the start of an attempt that the log alone can tell."""
 
 from collections.abc import Collection
-from functools import cache
+from functools import cache, partial
 
 from bot.features.runs.joint_rules import find_joint_wait_reason, needs_new_pull
 from bot.features.runs.limits import ProfileBudget, list_running_bookings
 from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import IssueId
 from bot.work.status import build_work_for_readers
@@ -26,6 +28,7 @@ class StartGuard:
         self._all_work = build_work_for_readers(budget.state, None)
         # At a limit, every ready issue is checked, and most share their repository.
         self._find_repository_obstacle = cache(budget.find_repository_obstacle)
+        self._find_batch_obstacle = cache(partial(find_batch_obstacle, state=budget.state))
 
     def find_obstacle(
         self, issue: IssueId, joint_plan: IssueId | None, basis: Collection[IssueId], *, is_repair: bool
@@ -46,7 +49,10 @@ class StartGuard:
             return fault
         if find_intervention_reason(issue, state) or find_stopped_plan(issue, self._all_work):
             return TurnCause.STOPPED
-        return TurnCause.RUNNING if issue in self._running_issues else None
+        if issue in self._running_issues:
+            return TurnCause.RUNNING
+        batch = BATCH_ISSUES.of(state).get(issue)
+        return self._find_batch_obstacle(batch) if batch and not (is_repair or is_named) else None
 
 
 def count_closed_pulls(budget: ProfileBudget) -> int:

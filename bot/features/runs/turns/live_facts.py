@@ -33,6 +33,7 @@ class Runner:
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
     fallbacks: tuple["Runner", ...] = ()
     """The same process with each fallback of its profile. These take only what is handed over."""
+    is_script: bool = False
 
     @property
     def chain(self) -> tuple["Runner", ...]:
@@ -45,6 +46,11 @@ class Runner:
     def is_described(self) -> bool:
         """Whether the runner has told this bot what it works on, and is not only known from an attempt."""
         return self.declared_limits is not None
+
+    @property
+    def script(self) -> str:
+        """The script that an issue must name for this runner to take it. It is empty for an agent."""
+        return self.profile if self.is_script else ""
 
     def works_in(self, repo: RepoId) -> bool:
         return self.repos is None or repo in self.repos

@@ -11,9 +11,10 @@ from bot.features.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.runs.turns.start import StartChecker
 from bot.frozen import replace
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
 from bot.state.feature_tables.repairs import find_pull_to_repair
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import DAY, HOUR, Duration, IssueId
 from bot.work.plan import find_remaining_items
@@ -25,6 +26,8 @@ FAULTS_IN_A_NIGHT = 28
 """This many faults in a row take about twelve hours. After them, ecos no longer expects the fault to end by itself."""
 MAX_WAIT_FOR_MIDNIGHT = Duration(8 * HOUR)
 """Work at a daily limit goes on in the same night if the day (UTC) ends within this time."""
+TIME_TO_START_SCRIPT = Duration(30_000)
+"""How long ``ecos up`` may take to start the runner of a script."""
 
 
 class StartTurnFinder:
@@ -72,6 +75,10 @@ class StartTurnFinder:
         turn = Turn(issue, self._find_start_cause(issue, pull, runner), pull, runner.profile)
         if not turn.can_go_on or turn.cause in (TurnCause.RESERVED, TurnCause.MERGING):
             return turn
+        if runner.is_script:
+            is_new = self._work.now - RUN_REQUESTS.of(self._state)[issue].at < TIME_TO_START_SCRIPT
+            cause = TurnCause.CATCHING_UP if is_new or self._live.is_starting else TurnCause.NO_SCRIPT
+            return Turn(issue, cause, pull, runner.profile)
         if self._has_agent_without_runner and not self._joint_runs.find_plan(issue):
             return Turn(issue, TurnCause.QUEUED, pull)
         cause = TurnCause.CATCHING_UP if self._live.is_starting else TurnCause.NO_RUNNER
@@ -106,6 +113,9 @@ class StartTurnFinder:
             return TurnCause.BACKOFF
         if obstacle in DAILY_LIMITS and budget.is_busy:
             return TurnCause.QUEUED  # A running attempt may leave some of its allowance.
+        is_of_batch = obstacle in (TurnCause.FIRST_AHEAD, TurnCause.FAILED_ALIKE)
+        if is_of_batch and not self._work.sees(BATCH_ISSUES.of(self._state)[issue].plan.repo):
+            return TurnCause.QUEUED  # The other repositories may be hidden too.
         if obstacle:
             return obstacle
         return TurnCause.PASSED_OVER if issue in runner.passed_over else TurnCause.QUEUED
@@ -120,6 +130,7 @@ class StartTurnFinder:
             if runner.issue in (None, issue)
             if runner.plan is None or self._is_in_visible_plan(issue, runner.plan)
             if requested_profile in ("", runner.profile)
+            if runner.script == find_script(issue, self._state)
         ]
 
     def _is_in_visible_plan(self, issue: IssueId, plan: IssueId) -> bool:
@@ -134,6 +145,8 @@ class StartTurnFinder:
 
     def _imagine_runner(self, issue: IssueId) -> Runner:
         """Return the runner that a person would start for ``issue``, to find what would stop even that one."""
+        if script := find_script(issue, self._state):
+            return Runner(script, is_script=True)
         run = AGENT_RUNS.of(self._state).get(issue)
         last_profile = run.attempts[-1].profile if run and run.attempts else UNKNOWN_PROFILE
         return Runner(self._find_requested_profile(issue) or (run.chain[0] if run and run.chain else last_profile))

@@ -19,6 +19,7 @@ TEXTS = MessageTemplates(__file__)
 _CAUSES_FOR_OPERATOR = (
     TurnCause.STANDS_BACK,
     TurnCause.NO_RUNNER,
+    TurnCause.NO_SCRIPT,
     TurnCause.DISK,
     TurnCause.PAUSED,
     TurnCause.LASTING_FAULT,

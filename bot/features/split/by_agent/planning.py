@@ -18,7 +18,7 @@ from bot.features.split.by_agent import material, prompt
 from bot.features.split.by_agent.planning_job import build_planning_job
 from bot.features.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
-from bot.features.split.names import list_destination_repos, resolve_repository_name
+from bot.features.split.names import list_destination_repos, resolve_repository_field
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.runtime.context import WorkerContext
@@ -78,6 +78,7 @@ class AgentPlanning:
         steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken)
         with steps.post():
             proposal, result = await self._ask_and_correct(steps, render_prompt)
+        self.lookups.code_tools.unavailable_repos.update(repo for repo in repos if repo in result.missing_checkouts)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
         if not all(map(self._may_readers_see, repos)):
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
@@ -174,8 +175,8 @@ class AgentPlanning:
         audience = self._audience
         state = audience.state
         plan = self.brief.target
-        named = {resolve_repository_name(issue.repository, audience) for issue in proposal.issues}
-        targets = [repo for repo in list_destination_repos(plan, audience) if repo in named]
+        named = {repo for issue in proposal.issues for repo in resolve_repository_field(issue.repository, audience)}
+        targets = [repo for repo in list_destination_repos(plan, audience, named) if repo in named]
         return any(
             state.repositories[target].snapshot.visibility is Visibility.PUBLIC
             or not may_show_code(state, source, target)

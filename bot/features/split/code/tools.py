@@ -12,7 +12,7 @@ from bot.features.split.code import views
 from bot.features.split.code.files import CodeFetcher, RepositoryFiles
 from bot.features.split.code.quotes import PrivateCodeDetector, drop_code_blocks, find_code_blocks, find_code_fragments
 from bot.features.split.code.readings import FileLookupRecord
-from bot.features.split.names import list_destination_repos, resolve_repository_name
+from bot.features.split.names import list_destination_repos, resolve_repository_field, resolve_repository_name
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
@@ -49,6 +49,8 @@ class CodeTools:
         """The texts that the crew got, by repository."""
         self.readings: list[FileLookupRecord] = []
         """The tool calls by which the crew got ``seen_texts``."""
+        self.chosen_repos: tuple[RepoId, ...] = ()
+        """The repositories that a person chose, which may get issues although their readers do not see the plan."""
         self.unshared_repos: set[RepoId] = set()
         """The repositories whose files the crew asked for but may not see."""
         self.unavailable_repos: set[RepoId] = set()
@@ -140,9 +142,8 @@ class CodeTools:
         earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
         for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.
-            issue_repo = resolve_repository_name(issue.repository, self._audience())
-            if issue_repo is not None:
-                seen.append((issue_repo, find_code_fragments(f"{issue.title}\n{issue.body}")))
+            fragments = find_code_fragments(f"{issue.title}\n{issue.body}")
+            seen += ((repo, fragments) for repo in resolve_repository_field(issue.repository, self._audience()))
         plan_texts = (brief.title, drop_code_blocks(brief.text))
 
         @cache
@@ -185,7 +186,7 @@ class CodeTools:
     def build_privacy_warning(self, repo: RepoId, covered_repos: Container[RepoId] | None = None) -> ToolAnswer:
         """Return the part of an answer that tells the planner in which repositories it must not quote ``repo``."""
         audience = self._audience()
-        destinations = list_destination_repos(self._plan, audience)
+        destinations = list_destination_repos(self._plan, audience, self.chosen_repos)
         if covered_repos is not None:
             destinations = [destination for destination in destinations if destination in covered_repos]
         forbidden_repos = [

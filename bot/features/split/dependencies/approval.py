@@ -40,13 +40,15 @@ def check_ticked_dependencies(
     for row in ticked:
         if not row.is_well_formed or (row.waits_for_proposed_issue and row.items[1] not in keys):
             mistakes.append(SplitMistake(row.key, "unreadable-dependency"))
-        elif part := new_issues.get(row.items[1]):
+        elif entry_parts := [part for part in new_issues.values() if part.entry == row.items[1]]:
             item = resolve_item_name(row.items[0], audience)
-            blockers = list_existing_blockers(part.key, written, audience)
-            if obstacle := check.accept_dependency_on_new_issue(item, part.repo, blockers):
-                mistakes.append(SplitMistake(row.key, obstacle.value))
-            elif item is not None and item not in part.holds_up:
-                new_issues[part.key] = replace(part, holds_up=(*part.holds_up, item))
+            blockers = [*list_existing_blockers(row.items[1], written, audience)]
+            for part in entry_parts:
+                if obstacle := check.accept_dependency_on_new_issue(item, part.repo, blockers):
+                    mistakes.append(SplitMistake(row.key, obstacle.value))
+                    break
+                if item is not None and item not in part.holds_up:
+                    new_issues[part.key] = replace(part, holds_up=(*part.holds_up, item))
         elif row.waits_for_proposed_issue:
             continue
         elif obstacle := check.accept_link(check.resolve_link(*row.items)):

@@ -7,6 +7,7 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, ProposedIssue
 from bot.features.split.left_out import render_as_code
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
 from bot.features.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.split.without_model.titles import render_inert_line, render_title
@@ -55,7 +56,8 @@ class PlanLines:
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
                 self.order.stated[self._entries[entry.under].start].add(entry.start)
-        self._destinations = set(list_destination_repos(plan, audience))
+        given = list_given_repositories(plan, audience) if plan in audience.state.items else ()
+        self._destinations = set(list_destination_repos(plan, audience, given))
 
     def resolve_dependency_names(self, start: int) -> dict[str, IssueId | None]:
         """Resolve the item names in a row's cells of dependencies. None means that its issue cannot wait for one."""

@@ -19,13 +19,13 @@ from bot.features.runs.jobs.arguments import MACHINE_PROFILE
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles, require_script
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
-from bot.runner.profiles.recorded import load_recorded_profile
+from bot.runner.profiles.recorded import load_local_profile, load_recorded_profile
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
@@ -78,10 +78,12 @@ def _load_likely_profiles(parts: RunnerParts, order: MachineOrder) -> list[Agent
     """
     settings = parts.settings
     recorded = [*filter(None, (load_recorded_profile(name, parts.folder, settings) for name in order.profiles))]
+    recorded = [profile for profile in recorded if not profile.script]
+    recorded += (require_script(load_local_profile(name, parts.folder, settings)) for name in order.scripts)
     # The bot also knows a profile that has only planned, or looked for commands.
     if recorded or order.are_connected:
         return recorded
-    own = [profile for profile in load_profiles(None, settings).values() if not profile.is_shipped]
+    own = [profile for profile in load_profiles(None, settings).values() if not (profile.is_shipped or profile.script)]
     return own or [AgentLaunchProfile("", accepted=load_accepted_tests(settings))]
 
 
