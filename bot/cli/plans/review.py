@@ -85,6 +85,8 @@ def show_review(document: object) -> None:
 def _show_doubts(review: Review) -> None:
     for harm in review.harmed_branches:
         print_safe_text(f"\n{harm}")
+    for users in review.outside_users:
+        print_safe_text(f"\nWarning: {users.item.name} {users.words}")
     for line in format_conversation(review.conversation):
         print_safe_text(line)
     for wish in review.wishes:

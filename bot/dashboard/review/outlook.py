@@ -14,7 +14,8 @@ from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.merging.caveats import CaveatKind, MergeCaveat
 from bot.features.merging.listing import MergeListing
-from bot.features.merging.prediction import list_caveats_from_state, predict_from_state
+from bot.features.merging.outside.texts import describe_outside_users
+from bot.features.merging.prediction import foresee_outside_users, list_caveats_from_state, predict_from_state
 from bot.features.merging.prediction_data import LeftOut, MergePrediction
 from bot.features.merging.selection import find_open_pulls
 from bot.features.merging.texts import explain_caveat, explain_omission
@@ -147,8 +148,12 @@ def _list_warnings(
     with_new_source = (
         row for row in listed.values() if row.pins and any(change.has_new_source for change in row.pins.changes)
     )
+    outside = describe_outside_users(
+        foresee_outside_users([*listed], audience), audience, audience.state.policy.language
+    )
     return [
         *(MergeNotice(row.item, _NEW_SOURCE_TEXT) for row in with_new_source),
+        *(MergeNotice(listed[pull].item, str(words)) for pull, words in outside.items()),
         *(MergeNotice(row.item, _NO_DIFF_TEXT) for row in without_diff),
         *(_describe_caveat(caveat, audience) for caveat in caveats),
         *(MergeNotice(row.item, _RERUN_TEXT) for row in to_rerun),

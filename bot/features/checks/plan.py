@@ -15,10 +15,10 @@ from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describ
 from bot.features.merging.check_waivers import find_requested_item
 from bot.features.merging.commands import make_read_round, make_thread_audience
 from bot.features.merging.listing import fetch_merge_listing, may_merge
-from bot.features.merging.prediction import fetch_prediction, predict_from_state
+from bot.features.merging.prediction import fetch_prediction, foresee_outside_users, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
-from bot.features.merging.replies import render_pins
+from bot.features.merging.replies import render_outside_users, render_pins
 from bot.features.merging.testers import preview_merge_test
 from bot.features.merging.texts import describe_stage
 from bot.features.merging.trial_texts import list_pin_repos
@@ -151,6 +151,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         for position, step in enumerate(order.free, 1)
     ]
     stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
+    with_users = foresee_outside_users(prediction.listed, audience) if audience.where else []
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
         say.plan_head(name=name) if free_lines else "",
@@ -159,6 +160,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
+        render_outside_users(with_users, audience).strip(),
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(_render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",

@@ -21,6 +21,7 @@ from bot.features.checks.review_data import (
     AwaitedItem,
     MergeProgress,
     MissingIssue,
+    OutsideUsers,
     PinCommit,
     PinMove,
     PullReview,
@@ -30,7 +31,8 @@ from bot.features.checks.review_data import (
 from bot.features.checks.review_groups import name_equal_diffs
 from bot.features.merging.check_summary import summarize_stored_checks
 from bot.features.merging.harms import describe_harmful_landings
-from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.outside.texts import describe_outside_users, find_missing_issues
+from bot.features.merging.prediction import foresee_outside_users, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.merging.tested_texts import announce_gap, announce_test
@@ -107,6 +109,7 @@ def describe_review(
         wishes=describe_wishes(plan, audience, language),
         plan_review=describe_plan_review(plan, audience, language),
         harmed_branches=describe_harmful_landings(plan, audience, language),
+        outside_users=_list_outside_users(prediction.listed, audience, language),
         conversation=describe_conversation(plan, None, audience),
         decisions=_list_decisions(pulls),
         unchanged=[
@@ -130,6 +133,22 @@ def describe_review(
             for words in audience.get_entry_texts(parent, tasks)
         ],
     )
+
+
+def _list_outside_users(listed: Sequence[IssueId], audience: Audience, language: Language) -> list[OutsideUsers]:
+    pulls = {pinned.pull: pinned for pinned in foresee_outside_users(listed, audience)}
+    repositories = audience.state.repositories
+    rows = []
+    for pull, words in describe_outside_users(pulls.values(), audience, language).items():
+        missing = find_missing_issues(pulls[pull].outside_users, pull, audience)
+        row = OutsideUsers(
+            item=name_item(pull, audience),
+            words=str(words),
+            plan=name_item(missing.plan, audience) if missing else None,
+            without_issue=[str(repositories[repo].snapshot.name) for repo in missing.repos] if missing else [],
+        )
+        rows.append(row)
+    return rows
 
 
 def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:

@@ -232,6 +232,18 @@ class Conversation:
 
 
 @dataclass(kw_only=True)
+class OutsideUsers:
+    """What the merge of the library's pull request ``item`` does to the users that it leaves out."""
+
+    item: NamedItem
+    words: str
+    """The rest of a sentence that begins with the item's name."""
+    plan: NamedItem | None
+    without_issue: list[str]
+    """The repositories that a split of ``plan`` can add an issue for."""
+
+
+@dataclass(kw_only=True)
 class Review:
     """All that a person needs to review the pull requests of a plan, without the diffs."""
 
@@ -250,6 +262,7 @@ class Review:
     wishes: list[WishRow]
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]
+    outside_users: list[OutsideUsers]
     conversation: Conversation
     decisions: list[AgentDecision]
     unchanged: Sequence[UnchangedIssue]

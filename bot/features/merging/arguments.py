@@ -146,7 +146,7 @@ class MergeListRow:
     steps: tuple[MergeStepRow, ...] = ()
     """How far its merge has got. It is empty before a request."""
     gap: str = ""
-    """The keys of what ``test`` names as not checked, with spaces between them."""
+    """The keys of what the list names as not checked, or as failing outside the merge, with spaces between them."""
     will_stop: bool = False
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
     trial: str = ""
@@ -156,6 +156,8 @@ class MergeListRow:
     """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
     quote: str = ""
     """The words of the comment that a warning is about."""
+    tests_users: bool = False
+    """Whether a runner tests a user outside the merge with it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,6 +20,7 @@ from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waiv
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.outages import read_without_failing_repos
+from bot.features.merging.outside.announcing import add_outside_users
 from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
@@ -289,9 +290,10 @@ async def _read_listing(
         pulls = listing.pin_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
+    pulls = add_outside_users(pulls, state, audience.can_name_repo)
     shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
     caveats = (caveat for caveat in listing.caveats if audience.can_see_item(caveat.item))
-    warnings = list_warning_keys(shown, caveats, state)
+    warnings = list_warning_keys(shown, caveats, audience)
     has_unseen_warning = bool(warnings and warnings - await fetch_shown_warnings(written, state, send))
     listed = MergeListed(
         pulls=pulls,

@@ -2,13 +2,14 @@
 
 from bot.features.merging.base_merge import merges_only_base
 from bot.features.merging.base_queue import judge_queue
-from bot.features.merging.candidate import AnnouncedCommit, MergeCandidate, UpdateBranch, Verdict
+from bot.features.merging.candidate import AnnouncedCommit, Hold, MergeCandidate, UpdateBranch, Verdict
 from bot.features.merging.check_reports import fetch_pull_checks
 from bot.features.merging.dependencies import evaluate_gate_after, list_items_finished_by, list_merge_obstacles
 from bot.features.merging.dropped_work import fetch_dropped_issues
 from bot.features.merging.judge import Unread, find_next_step, list_related_pulls
 from bot.features.merging.landing_inspection import inspect_landing
 from bot.features.merging.later_words import judge_unread_words
+from bot.features.merging.outside.guard import judge_user_tests
 from bot.features.merging.pin_coverage import are_changes_covered
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
 from bot.features.merging.remote_repository import (
@@ -80,7 +81,7 @@ class FactReader:
                 return await _renew_red_landings(facts, candidate, self._reads)
             case Reading.TEST:
                 base_commit = await remote.fetch_branch_tip(pinned.base)
-                test = await judge_merge_test(candidate, self._reads, base_commit)
+                test = await _judge_tests(candidate, self._reads, base_commit)
                 return replace(facts, base_commit=base_commit, test=test)
             case Reading.QUEUE:
                 related = list_related_pulls(pinned.pull, self._merge)
@@ -115,13 +116,18 @@ def _convert_pull(remote_pull: MergeablePull) -> PullState:
     )
 
 
+async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Hold | None:
+    own_hold = await judge_merge_test(candidate, send, base_commit)
+    return own_hold or await judge_user_tests(candidate, send, base_commit)
+
+
 async def _take_last_look(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:
     pinned = facts.pinned
     remote_pull = await remote.fetch_pull(pinned.pull.number)
     return replace(
         facts,
         shown=_convert_pull(remote_pull) if remote_pull else replace(facts.shown, is_open=False),
-        test=await judge_merge_test(candidate, remote.send, facts.base_commit),
+        test=await _judge_tests(candidate, remote.send, facts.base_commit),
         has_base_moved=await remote.fetch_branch_tip(pinned.base) != facts.base_commit,
     )
 

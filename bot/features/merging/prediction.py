@@ -12,6 +12,7 @@ from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.judge import judge_merge
 from bot.features.merging.listing import MergeListing, judge_completion
+from bot.features.merging.outside.announcing import add_outside_users
 from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.merging.pull_facts import MergeFacts, PullFacts, Reading
@@ -27,6 +28,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
+from bot.state.feature_tables.uses import find_users
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
 
@@ -153,16 +155,30 @@ def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[Is
 
 
 def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
-    """Return ``listed`` with the tests and pins that a bare request would announce, from what ecos has read."""
+    """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read."""
     state = audience.state
     dependents = map_dependents(listed, audience)
     stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
+    branches = BRANCHES.of(state)
     # Only GitHub knows whether a branch must be up to date.
     pulls = tuple(
-        replace(pinned, may_update=False, test_plan=preview_merge_test(pinned.pull, pinned.head, state))
+        replace(
+            pinned,
+            may_update=False,
+            is_for_side_branch=pinned.pull in branches and bool(branches[pinned.pull].base),
+            test_plan=preview_merge_test(pinned.pull, pinned.head, state),
+        )
         for pinned in stored
     )
-    return plan_pins(mark_late_tests(pulls, state), state)
+    return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
+
+
+def foresee_outside_users(listed: Sequence[IssueId], audience: Audience) -> list[PinnedPull]:
+    """Return those of ``listed`` for which a bare request would name users outside the merge."""
+    visible = [*filter(audience.can_see_item, listed)]
+    if not find_users(audience.state, {pull.repo for pull in visible}):
+        return []
+    return [pinned for pinned in pin_stored_pulls(visible, audience) if pinned.outside_users]
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

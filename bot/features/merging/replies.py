@@ -7,11 +7,12 @@ from typing import ClassVar
 from bot.features.merging.arguments import MAX_DETAILED_PULLS
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.outages import is_landing_overdue
+from bot.features.merging.outside.texts import describe_outside_users
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.progress.summary import summarize_merge
 from bot.features.merging.selection import find_open_pulls
-from bot.features.merging.shown_warnings import list_warning_keys, render_warning_mark
+from bot.features.merging.shown_warnings import list_user_warning_keys, list_warning_keys, render_warning_mark
 from bot.features.merging.tested_texts import (
     announce_test,
     announce_update,
@@ -169,6 +170,11 @@ def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_re
     return _render_titled_list(say.unfinished(), rows, audience, in_full=in_review)
 
 
+def render_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> str:
+    rows = render_remarks_once(describe_outside_users(pulls, audience, audience.language).items(), audience)
+    return _render_titled_list(TEXTS[audience.language].outside_title(), rows, audience, in_full=True)
+
+
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
@@ -263,7 +269,8 @@ def render_merge_list(
         _render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
         _render_left_out_pulls(merge.left_out, audience),
         _render_caveats(caveats, audience, in_review=in_review),
-        render_warning_mark(list_warning_keys(visible, caveats, audience.state)),
+        render_outside_users(visible, audience),
+        render_warning_mark(list_warning_keys(visible, caveats, audience)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
 
@@ -369,7 +376,10 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     )
     if stopped:
         rows = render_remarks_once(stopped, audience)
-        report += f"{_render_titled_list(say.not_merged(), rows, audience)}{say.how_to_go_on()}"
+        # The report names these users, so the next comment needs no further confirmation.
+        users = [user for pinned in pulls if pinned.note for user in pinned.note.users]
+        report += _render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
+        report += f"{say.how_to_go_on()}\n\n{render_warning_mark(list_user_warning_keys(users, audience))}"
     return report.strip()
 
 

@@ -9,13 +9,15 @@ from collections.abc import Collection, Iterable, Sequence
 from hashlib import sha256
 
 from bot.features.merging.caveats import MergeCaveat
+from bot.features.merging.outside.announcing import list_finding_keys
 from bot.features.merging.pin_choice import digest_findings
 from bot.features.merging.remote_repository import find_remote_repository
 from bot.github.changes import ChangedComment, ListEndpoint
 from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
+from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import CommentWritten
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import OutsideUser, PinnedPull
 from bot.state.model import State
 from bot.vocabulary import CommentId, Instant
 
@@ -23,19 +25,26 @@ _MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILIN
 _CODE_BLOCK = re.compile(r"^(`{3,})[^`\n]*\n.*?^\1", re.MULTILINE | re.DOTALL)
 
 
-def list_warning_keys(pulls: Sequence[PinnedPull], caveats: Iterable[MergeCaveat], state: State) -> set[str]:
+def list_warning_keys(pulls: Sequence[PinnedPull], caveats: Iterable[MergeCaveat], audience: Audience) -> set[str]:
     """Return a key for each warning of a list. One about a pull request is new again with each commit."""
     heads = {pinned.pull: pinned.head for pinned in pulls}
     warnings = [(caveat.item, f"{caveat.why} {caveat.comment.id if caveat.comment else ''}") for caveat in caveats]
     for pinned in pulls:
-        if findings := digest_findings(pinned, state):
+        if findings := digest_findings(pinned, audience.state):
             warnings.append((pinned.pull, findings))
         if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
             warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
-    return {
-        sha256(f"{item.repo}#{item.number} {heads.get(item)} {warning}".encode()).hexdigest()[:12]
-        for item, warning in warnings
-    }
+    keys = {_make_key(f"{item.repo}#{item.number} {heads.get(item)} {warning}") for item, warning in warnings}
+    users = (user for pinned in pulls if not pinned.despite_checks for user in pinned.outside_users)
+    return keys | list_user_warning_keys(users, audience)
+
+
+def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:
+    return set(map(_make_key, list_finding_keys(users, audience.can_name_repo)))
+
+
+def _make_key(warning: str) -> str:
+    return sha256(warning.encode()).hexdigest()[:12]
 
 
 def render_warning_mark(keys: Collection[str]) -> str:

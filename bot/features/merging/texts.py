@@ -9,6 +9,7 @@ from bot.features.merging.check_waivers import find_requested_item, format_waive
 from bot.features.merging.comments.sending import format_sending_command
 from bot.features.merging.dropped_work import build_drop_note
 from bot.features.merging.job_wait_texts import explain_untaken_job
+from bot.features.merging.outside.texts import explain_user_stop
 from bot.features.merging.pin_texts import describe_pin_stage
 from bot.features.merging.prediction import predict_from_state
 from bot.features.merging.prediction_data import HeldPull, LeftOut, OmissionReason
@@ -143,6 +144,8 @@ def explain_note(
     ``item`` is what the reader would ask to merge, if the note is not that of a request.
     """
     say = TEXTS[language]
+    if note.users:
+        return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
     visible = [*filter(audience.can_see_item, note.items)]
     if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
         return say.hidden_reason()

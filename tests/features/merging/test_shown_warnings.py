@@ -37,9 +37,10 @@ def test_another_commit_comment_or_finding_is_another_warning():
         ([replace(PINNED, trial=PinTrial(stale_files=("a.txt",)))], []),
         ([replace(PINNED, trial=PinTrial(stale_files=("b.txt",)))], []),
     ]
-    keys = [key for pulls, caveats in lists for key in list_warning_keys(pulls, caveats, build_state())]
+    audience = Audience(build_state(), lambda _: None, "")
+    keys = [key for pulls, caveats in lists for key in list_warning_keys(pulls, caveats, audience)]
     assert len(keys) == len(set(keys)) == len(lists)
-    assert list_warning_keys([replace(PINNED, trial=PinTrial())], [], build_state()) == set()
+    assert list_warning_keys([replace(PINNED, trial=PinTrial())], [], audience) == set()
 
 
 def test_review_shows_each_of_many_warnings_that_it_marks_as_shown():

@@ -10,6 +10,7 @@ from bot.features.awareness.stage.position import STAGE_BY_CONDITION, PlanCondit
 from bot.features.awareness.stalls import CAUSES_OF_RUNNERS
 from bot.features.checks.plan_comment.evidence import MAX_LONG_SECTION_CHARS, TEXTS, PlanEvidence, render_section
 from bot.features.merging.harms import find_harmful_landings, is_visible
+from bot.features.merging.outside.texts import describe_outside_users
 from bot.features.merging.prediction import list_caveats_from_state, pin_stored_pulls, predict_from_state
 from bot.features.merging.replies import (
     MergeAccepted,
@@ -137,7 +138,7 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     is_on = audience.state.policy.merge
     yield say.summary(
         doubts=evidence.summarize_doubts(),
-        warnings=len(caveats),
+        warnings=len(caveats) + len(describe_outside_users(pulls, audience, audience.language)),
         taken=taken_count,
         total=len(pulls) + len(prediction.left_out),
         is_on=is_on,

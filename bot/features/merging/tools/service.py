@@ -32,6 +32,8 @@ from bot.features.merging.comments.report import fetch_comment_report
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.outages import read_without_failing_repos
+from bot.features.merging.outside.announcing import add_outside_users, list_finding_keys
+from bot.features.merging.outside.texts import describe_outside_users
 from bot.features.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.merging.pin_texts import announce_pins
 from bot.features.merging.prediction import fetch_prediction
@@ -201,9 +203,15 @@ def describe_merge(
         if held.is_notable
     }
     pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
+    pulls = add_outside_users(pulls, state, audience.can_name_repo, offers)
+    outside = describe_outside_users(
+        waive_checks(pulls, listing.pulls if despite_checks else waived), audience, language
+    )
+    warnings += (_make_row(PinnedPull(pull, "", ""), audience, note=words) for pull, words in outside.items())
     to_merge = [
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
+            tests_users=any(user.tester for user in pinned.outside_users),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
             pin_findings=list_pin_findings(pinned, reader),
@@ -277,10 +285,12 @@ async def request_merge(
         raise Outage(f"GitHub has begun to fail for {names}. Ask again to merge the others")
     offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
     listed = listing.pin_pulls(state, offers, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
-    current = {ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned for pinned in listed}
-    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, state)]:
+    # A pull request that has come since the list is not merged, so its repository stays outside.
+    asked = [pinned for pinned in listed if _identify_pull(pinned, state) in arguments.pulls]
+    pulls = add_outside_users(asked, state, audience.can_name_repo, arguments.offers)
+    current = {_identify_pull(pinned, state): pinned for pinned in pulls}
+    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, audience)]:
         raise ListOutdated(changed)
-    pulls = tuple(pinned for shown, pinned in current.items() if shown in arguments.pulls)
     if not pulls:
         raise UserMistake(NOTHING_TO_MERGE_MESSAGE)
     if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
@@ -292,14 +302,25 @@ async def request_merge(
     await calls.submit_and_await_decision(MergeCalled(item, request))
 
 
-def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, state: State) -> bool:
+def _identify_pull(pinned: PinnedPull, state: State) -> ShownPull:
+    return ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base)
+
+
+def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience) -> bool:
     """Return whether the pull request is still listed, and no test has found anything that its row did not name."""
     if pinned is None:
         return False
-    if shown.trial is not None and digest_findings(pinned, state) not in ("", shown.trial):
+    if shown.trial is not None and digest_findings(pinned, audience.state) not in ("", shown.trial):
         return False
-    gap = pinned.test_plan.gap
-    return gap is None or shown.gap is None or gap.keys <= {*shown.gap.split()}
+    return shown.gap is None or _list_gap_keys(pinned, audience) <= {*shown.gap.split()}
+
+
+def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
+    """Return a key for each thing that the merge of ``pinned`` leaves unchecked, or goes ahead despite."""
+    followers = [user for user in pinned.outside_users if user.follows_branch and audience.can_name_repo(user.repo)]
+    untested = {f"{user.repo}:untested" for user in followers if not user.tester}
+    own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
+    return untested.union(own_keys, list_finding_keys(followers, audience.can_name_repo))
 
 
 def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
@@ -369,7 +390,7 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
         stage=stage,
         note=str(note),
         tester=pinned.test_plan.profile,
-        gap=" ".join(sorted(pinned.test_plan.gap.keys)) if pinned.test_plan.gap else "",
+        gap=" ".join(sorted(_list_gap_keys(pinned, audience))),
         despite_checks=pinned.despite_checks,
     )
 
