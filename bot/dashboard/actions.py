@@ -117,10 +117,17 @@ async def _handle_track(viewer: Viewer, request: Request) -> str:
     return f"/masters/{format_item_path(viewer, item)}"
 
 
-async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | None:
-    """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from."""
+async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | str | None:
+    """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from.
+
+    A split for further repositories returns the path of the plan's page, which will show the proposal.
+    """
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
+    if repositories := request.form.get("repositories"):
+        words = ("split", "--repository", repositories)
+        await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, words))
+        return f"/masters/{format_item_path(viewer, item)}"
     await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, ("split",)))
     return None if list_lines_without_work(item, viewer.audience) else FormNotice(_NO_OPEN_LINES_MESSAGE)
 

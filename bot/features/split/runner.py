@@ -3,6 +3,7 @@
 The planners and the writer are imported at the first split, since they would slow down each start of the bot.
 """
 
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -30,6 +31,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.payload import Received
@@ -117,6 +119,7 @@ class SplitRunner(DraftRunner):
         from bot.features.split.dependencies.section import add_dependency_section, describe_refused_dependencies
         from bot.features.split.manual_steps import add_manual_steps
         from bot.features.split.outdated.section import add_outdated_section
+        from bot.features.split.outside_users import propose_user_issues
 
         context = self._context
         item = draft.item
@@ -132,7 +135,13 @@ class SplitRunner(DraftRunner):
             chosen = list_chosen_repositories(brief, self._build_audience(item))
             choice = replace(await choose_for_draft(draft_id, draft, brief, context), repos=tuple(chosen))
         if not draft.is_plan:
-            await self._write_without_planning(draft_id, choice)
+            await self._write_without_planning(
+                draft_id, choice, partial(writer.render_without_planning, brief, draft.script)
+            )
+            return
+        only_names_repositories = draft.repositories and not (brief.wish or draft.agent)
+        if only_names_repositories and (issues := propose_user_issues(item, choice.repos, self._build_audience(item))):
+            await self._write_without_planning(draft_id, choice, partial(writer.render_user_issues, brief, issues))
             return
         lookups.code_tools.chosen_repos = choice.repos
         finished = Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNAPPROVED)
@@ -164,14 +173,12 @@ class SplitRunner(DraftRunner):
         await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
 
-    async def _write_without_planning(self, draft_id: DraftId, choice: RepositoryChoice) -> None:
-        from bot.features.split import writer
-
+    async def _write_without_planning(
+        self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], "RenderedProposal"]
+    ) -> None:
         draft, brief = self._require_draft_and_brief(draft_id)
         item = draft.item
-        split = await self._context.run_in_thread(
-            partial(writer.render_without_planning, brief, draft.script, self._build_audience(item))
-        )
+        split = await self._context.run_in_thread(partial(render, self._build_audience(item)))
         draft, _ = self._require_draft_and_brief(draft_id)
         split = add_choice_remarks(split, choice, self._build_audience(item))
         await self._log_verifier_step(draft_id, draft, None, {*split.cites})

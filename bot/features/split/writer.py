@@ -8,7 +8,7 @@ from bot.crews.brief import Brief
 from bot.crews.findings import counts_as_work
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.drafts.writers.draft_writer import NoDraft
@@ -104,6 +104,12 @@ def render_proposal(
 def render_without_planning(brief: Brief, script: str, audience: Audience) -> RenderedProposal:
     """Render the proposal of a split with ``--no-plan``. ``script`` is the value of ``--script``."""
     return _ProposalRenderer(brief, audience, script).render_batch(TEXTS[audience.language].without_planning())
+
+
+def render_user_issues(brief: Brief, issues: tuple[ProposedIssue, ...], audience: Audience) -> RenderedProposal:
+    """Render the proposal that adds ``issues`` for the users of a changed library."""
+    verified = verify_proposal(Proposal(issues, ()), brief, audience, by_model=False)
+    return _ProposalRenderer(brief, audience).render(verified, TEXTS[audience.language].for_users(), {})
 
 
 class _ProposalRenderer:

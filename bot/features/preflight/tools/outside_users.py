@@ -9,12 +9,15 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.outside_users import list_open_work, list_outside_users
 
 
-def check_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> Iterator[PreflightFinding]:
-    """Yield a finding for each of the changed ``repos`` that has visible users outside ``plan``."""
-    state = caller.state
-    uses = [use for use in list_uses(state) if {use.user, use.library} <= caller.sees]
+def map_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> dict[RepoId, list[RepoId]]:
+    """Map each of the changed ``repos`` that has visible users outside ``plan`` to these."""
+    uses = [use for use in list_uses(caller.state) if {use.user, use.library} <= caller.sees]
     inside = {*repos, *(item.repo for item in list_open_work(plan, caller.build_work_model()))}
-    for library in repos:
-        if users := list_outside_users(library, inside, uses, state):
-            names = ", ".join(sorted(f"`{state.repositories[user].snapshot.name}`" for user in users))
-            yield PreflightFinding(Problem.OUTSIDE_USERS, str(state.repositories[library].snapshot.name), names)
+    return {library: users for library in repos if (users := list_outside_users(library, inside, uses, caller.state))}
+
+
+def check_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> Iterator[PreflightFinding]:
+    repositories = caller.state.repositories
+    for library, users in map_outside_users(caller, repos, plan).items():
+        names = ", ".join(sorted(f"`{repositories[user].snapshot.name}`" for user in users))
+        yield PreflightFinding(Problem.OUTSIDE_USERS, str(repositories[library].snapshot.name), names)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from bot.api.caller import Caller, build_caller
 from bot.features.preflight.in_proposal.worker import CheckConditions
 from bot.features.preflight.report import Preflight, PreflightRequest
+from bot.features.preflight.tools.outside_users import map_outside_users
 from bot.features.preflight.tools.repositories import list_work_repositories
 from bot.features.preflight.tools.service import PreflightService
 from bot.messaging.access import RepositoryAccess
@@ -25,8 +26,10 @@ class ThreadChecks:
     async def read_conditions(self, plan: IssueId) -> CheckConditions:
         reader = await self._build_reader(plan)
         profiles = frozenset(self.service.find_connected_profiles(reader, plan, is_new_issue=False))
+        repos = list_work_repositories(reader, plan)
+        named_users = {user for users in map_outside_users(reader, repos, plan).values() for user in users}
         return CheckConditions(
-            repos=tuple(list_work_repositories(reader, plan)),
+            repos=(*repos, *sorted(named_users)),
             profiles=profiles,
             job_takers=profiles.intersection(taker.agent for taker in self.ports.job_board.takers),
         )
