@@ -72,7 +72,7 @@ def set_up_installation(terminal: Terminal, options: Options) -> InitOutcome:
     selection = _read_selection(options)
     file = _choose_policy_path(options, terminal, environment)
     reader = ScanClient.from_terminal(terminal, read_settings({**environment, POLICY_VARIABLE: ""}, complete=False))
-    reader = replace(reader, reads_collaborators=True)
+    reader = replace(reader, is_set_up=True)
     login = _require_user_login(reader, options)
 
     def should_scan(repository: Found) -> bool:
@@ -208,7 +208,7 @@ def _choose_and_scan_owners(
 
 def _list_owner_logins(session: ScanSession) -> tuple[str, ...]:
     """Return the owners of the scanned repositories, as GitHub spells them."""
-    names = (session.state.repositories[repo].snapshot.name for repo in session.repos)
+    names = (repository.snapshot.name for repository in (*session.selected, *session.blocked))
     return tuple(dict.fromkeys(name.owner for name in names))
 
 

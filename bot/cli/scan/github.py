@@ -24,6 +24,9 @@ RETRY_DELAYS_SECONDS = (0.5, 2.0)
 """How long to wait before each retry of a failed request."""
 MAX_RATE_LIMIT_WAIT = Duration(2 * MINUTE)
 """The scan waits for a rate limit that ends within this time, and stops at a longer one."""
+MAX_FAILING_REPOSITORIES = 3
+_GIVEN_UP = GitHubAnswer(403, body={"block": {}})
+"""The answer for a repository that keeps failing. Like that of a blocked one, its import stays unfinished."""
 _SSO_URL = re.compile(r"url=(https://[\w./:?=&%-]+)")
 
 
@@ -56,6 +59,10 @@ class ReadOnlyGitHub:
         """The ``date`` header of GitHub's last answer."""
         self.blocked_repositories: set[RepoName] = set()
         """The casefolded names of the repositories that GitHub has blocked, as far as its answers have shown."""
+        self.failing_repositories: dict[RepoName, int] = {}
+        """The casefolded names of the repositories that were given up, each with GitHub's last status."""
+        self.dispensable_repositories: set[RepoName] = set()
+        """The casefolded names of the repositories of which a few may be given up without ending the scan."""
         self._failure: ScanInterrupted | None = None
 
     async def send(self, call: Call) -> GitHubAnswer:
@@ -77,7 +84,10 @@ class ReadOnlyGitHub:
         return replace(answer, headers=headers)
 
     async def _send_with_retries(self, call: Call) -> GitHubAnswer:
+        repository = find_repository_in_path(call)
         for pause in (*RETRY_DELAYS_SECONDS, None):
+            if repository in self.failing_repositories:
+                return _GIVEN_UP
             outcome = await self._send_paced(call)
             if isinstance(outcome, GitHubAnswer) and is_rate_limited(outcome):
                 self._handle_rate_limit(outcome, is_last_try=pause is None)
@@ -86,12 +96,21 @@ class ReadOnlyGitHub:
             elif pause is not None:
                 await asyncio.sleep(pause)
         if isinstance(outcome, GitHubAnswer):
+            if repository and self._may_give_up(repository):
+                self.failing_repositories[repository] = outcome.status
+                return _GIVEN_UP
             raise ScanInterrupted(f"GitHub answers {outcome.status}: run the scan again later")
         if has_remedy(outcome.reason):
             raise ScanInterrupted(f"No answer from {self._host}: {outcome.reason}")
         raise ScanInterrupted(
             f"No answer from {self._host} ({outcome.reason}): check the network, a proxy, and ECOS_GITHUB_API_URL"
         )
+
+    def _may_give_up(self, repository: RepoName) -> bool:
+        """Tell whether the fault seems to lie with ``repository``, and not with all of GitHub."""
+        failing_count = len({repository, *self.failing_repositories})
+        tolerated_count = min(MAX_FAILING_REPOSITORIES, len(self.dispensable_repositories) // 2)
+        return repository in self.dispensable_repositories and failing_count <= tolerated_count
 
     async def _send_paced(self, call: Call) -> Outcome:
         """Wait until both the rate limit and the budget of response times allow a request, and then send

@@ -116,7 +116,7 @@ class ScanClient:
                 replace(self.settings, data_dir=folder),
                 github,
                 is_selected,
-                is_set_up=self.reads_collaborators,
+                is_set_up=self.is_set_up,
                 reads_manifests=self.reads_manifests,
             )
             with show_progress_bar() as (bar, task):
