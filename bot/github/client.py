@@ -21,10 +21,10 @@ from bot.github.app_auth import (
     is_installation_suspended,
     is_outside_token_scope,
 )
-from bot.github.etags import CachedResponse, EtagCache
+from bot.github.etags import EtagCache
 from bot.github.evidence.log_download import download_log
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
-from bot.github.port import GRAPHQL_PATH, NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
+from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.system.network.clients import create_client
 from bot.system.network.failures import describe_connection_error
 
@@ -231,9 +231,7 @@ class HttpGitHub:
         """Send one request with the ETag of the last answer, and return that cached answer if GitHub says
         that it is still valid.
         """
-        key = (call.installation, str(url))
-        is_cacheable = call.method == "GET" and call.etag is None
-        cached_response = self._etags.get(key) if is_cacheable else None
+        cached_response = self._etags.find_likely_answer(call, str(url))
         headers = {"X-GitHub-Api-Version": API_VERSION}
         if token.value:
             headers["Authorization"] = f"Bearer {token.value}"
@@ -244,11 +242,9 @@ class HttpGitHub:
         if isinstance(raw, NoAnswer):
             return raw
         if cached_response is not None and raw.status == 304:
-            confirmed = {**cached_response.headers, **raw.headers, NOT_MODIFIED_HEADER: "1"}
-            return GitHubAnswer(200, confirmed, decode_json(cached_response.content))
-        etag = raw.headers.get("etag")
-        if etag and raw.content and raw.status == 200 and is_cacheable:
-            self._etags.put(key, CachedResponse(etag, raw.headers, raw.content))
+            return cached_response.confirm(raw.headers)
+        if raw.status == 200:
+            self._etags.remember(call, str(url), raw.headers, raw.content)
         body = decode_json(raw.content)
         if raw.status >= 300 or (isinstance(body, dict) and "errors" in body):
             body = decode_json(remove_token(token.value, raw.content))

@@ -1,4 +1,9 @@
+from dataclasses import replace
+
+import pytest
+
 from bot.github.etags import ENTRY_OVERHEAD_BYTES, CachedResponse, EtagCache
+from bot.github.port import Call
 
 
 def remembered(size: int, etag: str = "e") -> CachedResponse:
@@ -31,3 +36,23 @@ def test_oversized_response_is_not_cached_and_evicts_no_other_entry() -> None:
     etags.put("b", remembered(10_001))
     assert etags.get("a")
     assert etags.get("b") is None
+
+
+@pytest.mark.parametrize(
+    ("content", "headers", "is_offered"),
+    [
+        (b"[]", {}, True),
+        (b'{"total_count":0,"check_runs":[]}', {}, True),
+        (b'[{"id":1}]', {}, False),
+        (b"[]", {"link": "<next>"}, False),
+    ],
+)
+def test_only_the_etag_of_a_wholly_empty_list_is_offered_for_another_address(
+    content: bytes, headers: dict[str, str], is_offered: bool
+) -> None:
+    etags = EtagCache()
+    first, second = (Call(None, "GET", f"/repos/o/{name}/pulls") for name in "ab")
+    etags.remember(first, first.path, {"etag": "e", **headers}, content)
+    assert bool(etags.find_likely_answer(second, second.path)) == is_offered
+    assert etags.find_likely_answer(replace(second, etag="its own"), second.path) is None
+    assert etags.find_likely_answer(replace(second, method="POST"), second.path) is None

@@ -120,3 +120,10 @@ async def test_proxy_is_used_only_for_a_remote_github(monkeypatch: pytest.Monkey
         async with connect(Say()) as (github, _):
             await github.send(READ)
     assert bool(proxy.asked) == is_remote
+
+
+async def test_repeated_read_is_conditional_and_still_sees_a_change() -> None:
+    async with connect(Say(200, [1], {"etag": '"1"'}), Say(304), Say(200, [2])) as (github, server):
+        answers = [await github.send(READ) for _ in range(3)]
+    assert [answer.body for answer in answers if isinstance(answer, GitHubAnswer)] == [[1], [1], [2]]
+    assert [asked.headers.get("if-none-match") for asked in server.asked] == [None, '"1"', '"1"']

@@ -69,6 +69,8 @@ def select_prerequisites(pull: IssueId, others: Sequence[IssueId], audience: Aud
     state = audience.state
     needed = list_built_on(pull, state)
     needed.update(need.item for need in list_dependencies(pull, audience) if not need.waived)
+    if not needed:
+        return ()
     return tuple(other for other in others if other != pull and needed & {other, *list_issues_of_pull(other, state)})
 
 

@@ -108,14 +108,12 @@ class RemoteRepository:
 
     async def fetch_branch_tip(self, branch: str) -> str:
         """Fetch the newest commit of ``branch``, or "" if GitHub does not show it. A pull request's ``base`` lags."""
-        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
-        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        shown_branch = await self._fetch_branch(branch)
         return shown_branch.commit.sha if shown_branch and shown_branch.commit else ""
 
     async def is_protected(self, branch: str) -> bool:
         """Return whether ``branch`` has any rule. Only administrators can read all of them."""
-        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
-        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        shown_branch = await self._fetch_branch(branch)
         return shown_branch is not None and shown_branch.protected
 
     async def fetch_parents(self, commit: str) -> list[str] | None:
@@ -206,11 +204,14 @@ class RemoteRepository:
             if restrictions is None or any(user.id == person.id for user in restrictions.users):
                 return None
             return MergeStage.PROTECTED
-        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
-        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        shown_branch = await self._fetch_branch(branch)
         if shown_branch is None:
             return MergeStage.FORBIDDEN
         return MergeStage.PUSHERS_UNKNOWN if shown_branch.has_protection_rule else None
+
+    async def _fetch_branch(self, branch: str) -> _Branch | None:
+        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
+        return reader.parse_if_present(outcome, _Branch, "a branch")
 
     def _build_branch_path(self, branch: str) -> str:
         return f"{reader.build_repository_path(self.name)}/branches/{reader.quote_path_segment(branch)}"
@@ -229,10 +230,14 @@ class RemoteRepository:
         protection = await self._fetch_protection(branch)
         return rules + protection.list_rules() if protection else rules
 
+    async def fetch_rules_if_protected(self, branch: str) -> list[BranchRule]:
+        """Fetch the rules, unless GitHub says that ``branch`` has none. Asking for missing rules is never free."""
+        shown_branch = await self._fetch_branch(branch)
+        return [] if shown_branch and not shown_branch.protected else await self.fetch_rules(branch)
+
     async def fetch_required_checks(self, branch: str) -> tuple[str, ...]:
         """Fetch the names of the checks that the rulesets and the protection rule of ``branch`` require."""
-        outcome = await self.send(Call(self.installation, "GET", self._build_branch_path(branch)))
-        shown_branch = reader.parse_if_present(outcome, _Branch, "a branch")
+        shown_branch = await self._fetch_branch(branch)
         if shown_branch and not shown_branch.protected:
             return ()  # On the free plan, each question about rules gets a 403, which uses up the rate limit.
         names = {
@@ -273,7 +278,7 @@ class RemoteRepository:
 
     async def choose_merge_method(self, base: str) -> str:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
-        methods = list_merge_methods(await self.fetch_merge_settings(), await self.fetch_rules(base))
+        methods = list_merge_methods(await self.fetch_merge_settings(), await self.fetch_rules_if_protected(base))
         return methods[0] if methods else "merge"  # GitHub then refuses it.
 
 

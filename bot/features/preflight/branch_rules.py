@@ -12,7 +12,7 @@ async def check_branch_rules(remote: RemoteRepository) -> list[PreflightFinding]
     """Return the rules that would stop a merge into the default branch. Raises Outage."""
     name = str(remote.name)
     settings = await remote.fetch_merge_settings()
-    rules = await remote.fetch_rules(settings.default_branch)
+    rules = await remote.fetch_rules_if_protected(settings.default_branch)
     rule_types = {rule.type for rule in rules}
     findings = [
         PreflightFinding(Problem.FORBIDDING_RULE, name, rule_type)

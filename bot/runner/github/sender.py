@@ -11,6 +11,7 @@ from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
 from datetime import timedelta
 from typing import Self
+from urllib.parse import urlencode
 
 import httpx
 from githubkit import GitHubCore
@@ -19,6 +20,7 @@ from githubkit.retry import RetryOption
 from githubkit.throttling import LocalThrottler
 
 from bot.github.app_auth import UserAuth
+from bot.github.etags import EtagCache
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
@@ -75,6 +77,7 @@ class RunnerGitHub:
     def __init__(self, api_url: str, auth: UserAuth) -> None:
         self._url = httpx.URL(api_url)
         self._auth = auth
+        self._etags = EtagCache()
         self._throttler = _Throttler(MAX_CONCURRENT_REQUESTS)
         self._githubkit = GitHubCore(
             base_url=api_url,
@@ -111,6 +114,10 @@ class RunnerGitHub:
         return NoAnswer(self._auth.refusal_message, sent=False) if _is_unauthorized(outcome) else outcome
 
     async def _send_request(self, call: Call) -> Outcome:
+        url = f"{call.path}?{urlencode(call.query)}"
+        headers = {"X-GitHub-Api-Version": API_VERSION, "Content-Type": "application/json"}
+        if cached := self._etags.find_likely_answer(call, url):
+            headers["If-None-Match"] = cached.etag
         try:
             response = await self._githubkit.arequest(
                 call.method,
@@ -118,7 +125,7 @@ class RunnerGitHub:
                 params=call.query or None,
                 # ASCII escapes can contain even a lone surrogate, for which UTF-8 would raise.
                 content=None if call.body is None else json.dumps(dict(call.body)),
-                headers={"X-GitHub-Api-Version": API_VERSION, "Content-Type": "application/json"},
+                headers=headers,
             )
         except RequestFailed as failure:
             response = failure.response
@@ -130,7 +137,10 @@ class RunnerGitHub:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
         except _RateLimitTooLong:
             return GitHubAnswer(429)
-        return self._parse_response(response.raw_response)
+        answer = self._parse_response(response.raw_response)
+        if answer.status == 200:
+            self._etags.remember(call, url, answer.headers, response.content)
+        return cached.confirm(answer.headers) if cached and answer.status == 304 else answer
 
     def _parse_response(self, response: httpx.Response) -> GitHubAnswer:
         content: bytes | None = response.content
