@@ -5,9 +5,13 @@ On Linux and macOS they are those of ``flock``, so they exclude earlier versions
 
 import os
 import sys
+from contextlib import suppress
+from itertools import count
 from pathlib import Path
 
 from bot.system.private_files import ensure_private_file
+
+SEAT_PATTERN = "seat-*.lock"
 
 
 def lock_open_file(descriptor: int, *, wait: bool = False) -> bool:
@@ -44,3 +48,20 @@ class FileLock:
 
     def close(self) -> None:
         os.close(self._descriptor)
+
+
+def take_free_seat(folder: Path) -> FileLock:
+    """Lock one of many numbered files in ``folder``. That stands in for a shared lock, which not every system has."""
+    numbers = count(1)
+    while True:
+        with suppress(BlockingIOError):
+            return FileLock(folder / f"seat-{next(numbers)}.lock")
+
+
+def is_any_seat_taken(folder: Path) -> bool:
+    try:
+        for seat in folder.glob(SEAT_PATTERN):
+            FileLock(seat).close()
+    except BlockingIOError:
+        return True
+    return False

@@ -1,11 +1,12 @@
 """Removes from the runner's folder what is no longer needed. Unpublished work always stays."""
 
 import asyncio
-from contextlib import closing
+from contextlib import closing, suppress
 
 from bot.errors import Outage
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import LIST
+from bot.runner.disk.idle_clones import KEPT_CLONES, remove_clone_if_idle
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.kept_builds import remove_unused_builds
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -28,7 +29,7 @@ class FolderCleaner:
         """For each workspace that has to stay, the token of the attempt after which it lost its packages."""
 
     async def remove_published_workspaces(self, *, needs_room: bool = False) -> None:
-        """Remove the files of each workspace whose last attempt has ended with its pull request.
+        """Remove the files of each workspace whose last attempt has ended with its pull request, and idle clones.
 
         With ``needs_room``, the other idle workspaces lose what their next set-up brings back.
         """
@@ -37,6 +38,7 @@ class FolderCleaner:
         async with self._lock:
             try:
                 workspaces = await asyncio.to_thread(self._parts.workspaces.list_with_files)
+                clones = await asyncio.to_thread(self._parts.workspaces.list_clones)
             except OSError as error:
                 self._report_notice(f"Old workspaces were not removed: {error}")
                 return
@@ -45,6 +47,9 @@ class FolderCleaner:
                     await self._free_workspace(workspace, needs_room=needs_room)
                 except (Outage, OSError) as error:
                     self._report_failure(str(workspace.ref), error)
+            for clone in clones[KEPT_CLONES:]:
+                with suppress(Outage, OSError):  # It only takes room, and the next call tries again.
+                    await remove_clone_if_idle(clone)
 
     async def _free_workspace(self, workspace: Workspace, *, needs_room: bool) -> None:
         item = str(workspace.ref)

@@ -8,6 +8,7 @@ from bot.record.clients import INTERRUPTIONS, AgentAttemptEnding
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.disk.cleaning import FolderCleaner
+from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.system.disk import BYTES_PER_MB, DISK_LOW_BYTES, DiskSpace, find_disk_shortage, mentions_full_disk
@@ -65,7 +66,8 @@ class DiskGuard:
 
         watch_task = asyncio.create_task(stop_when_nearly_full())
         try:
-            result = await attempt.run()
+            with release_clones_afterwards():
+                result = await attempt.run()
         finally:
             await cancel_and_wait(watch_task)
         shortage = measure_room()

@@ -259,6 +259,8 @@ class BareClone:
 
         Work that was never pushed stays on its branch, where a later attempt finds it.
         """
+        if not record.commit:  # Its clone was removed, with all work published.
+            return ""
         branch = f"refs/heads/{record.branch}"
         start = record.start or record.pushed
         kept_ref = ""

@@ -1,13 +1,16 @@
 """Finds the workspace of an issue, and the clone of a repository."""
 
 import re
+import weakref
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from pathlib import Path
 
 from bot.errors import Outage
 from bot.runner.git.branches import build_branch_name, check_branch_name
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import BareClone
+from bot.runner.git.clone_leases import Leases, lease_clone, list_by_last_use, release_clones
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
@@ -26,7 +29,9 @@ class WorkspaceStore:
         self._folder = folder.resolve()
         self.pulls = pulls
         self.git = Git.from_user_environment(environment)
-        self._clones: dict[int, BareClone] = {}
+        self._clones: dict[str, BareClone] = {}
+        self._lasting_leases: Leases = {}
+        weakref.finalize(self, release_clones, self._lasting_leases)
 
     async def open_for_issue(
         self, ref: IssueRef, title: str, branch: str | None = None, rules: PublishRules | None = None, joint: str = ""
@@ -46,7 +51,9 @@ class WorkspaceStore:
         record = WorkspaceRecord(ref, remote, target_branch)
         if joint:
             record = WorkspaceRecord(ref, remote, own_branch, joint_branch=target_branch)
-        return self._open_from_record(record, rules or PublishRules(), is_repair=branch is not None)
+        return Workspace(
+            self.get_clone(remote), self.pulls, record, rules or PublishRules(), is_repair=branch is not None
+        )
 
     def list_stored(self) -> list[Workspace]:
         """List the workspaces that have a record on this machine."""
@@ -63,17 +70,29 @@ class WorkspaceStore:
 
     def _open_from_files(self, record_files: Iterable[Path]) -> list[Workspace]:
         records = map(read_record, sorted(record_files))
-        return [self._open_from_record(record, PublishRules()) for record in records if record]
-
-    def _open_from_record(self, record: WorkspaceRecord, rules: PublishRules, *, is_repair: bool = False) -> Workspace:
-        clone = self.get_clone(record.remote)
-        return Workspace(clone, self.pulls, record, rules, is_repair=is_repair)
+        return [
+            Workspace(self._open_clone(str(record.remote.id)), self.pulls, record, PublishRules())
+            for record in records
+            if record
+        ]
 
     def get_clone(self, remote: RemoteRepository) -> BareClone:
-        if remote.id not in self._clones:
-            folder = self._folder / str(remote.id)
-            self._clones[remote.id] = BareClone(folder, self.git, self.pulls.token)
-        return self._clones[remote.id]
+        """Return the clone of ``remote``, which stays on disk until the calling attempt or job has ended."""
+        clone = self._open_clone(str(remote.id))
+        with suppress(OSError):  # The first use of a folder that cannot be written says so.
+            clone.make_folder()
+            lease_clone(clone.folder, self._lasting_leases)
+        return clone
+
+    def list_clones(self) -> list[BareClone]:
+        """List the clones on disk, with the one that was used last in front."""
+        clones = (self._open_clone(folder.name) for folder in list_by_last_use(self._folder))
+        return [clone for clone in clones if clone.path.exists()]
+
+    def _open_clone(self, name: str) -> BareClone:
+        if name not in self._clones:
+            self._clones[name] = BareClone(self._folder / name, self.git, self.pulls.token)
+        return self._clones[name]
 
     def get_mirror(self, remote: RemoteRepository) -> BareClone:
         """Return the second clone of ``remote``, which has only what GitHub has, and never pushes."""

@@ -22,7 +22,8 @@ from bot.runner.jobs.session import JobSession
 from bot.system.tasks import cancel_and_wait
 
 if TYPE_CHECKING:
-    from bot.runner.parts import RunnerParts
+    from bot.runner.git.clone_leases import release_clones_afterwards
+from bot.runner.parts import RunnerParts
 
 POLL_INTERVAL_SECONDS = 2.0
 HURRIED_POLL_SECONDS = 0.25
@@ -174,7 +175,8 @@ class JobLoop:
             async with self._profiles.open_parts(job.profile) as parts:
                 mask = parts.gather_secrets().mask
                 session.parts = parts
-                await module.run_job(session)
+                with release_clones_afterwards():
+                    await module.run_job(session)
         except (Outage, OSError, Misconfigured, UserMistake) as error:
             fault = mask(str(error))
             self._tell_once(f"{job.profile} cannot do its job for {job.subject} now: {fault}")
