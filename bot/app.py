@@ -280,6 +280,7 @@ class Bot:
             copied_upto=ledger.detect_copy(),
             may_have_model=_may_have_model(settings),
             planning_profile=settings.planning_profile,
+            pacer=Pacer(replace(timeouts.github, shared=settings.user is not None)),
         )
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.attribute_webhook)
@@ -290,7 +291,7 @@ class Bot:
             App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty),
             self._ports,
             generate_salt,
-            Pacer(replace(timeouts.github, shared=settings.user is not None)),
+            self._ports.pacer,
             _build_loop_limits(timeouts, settings, self.clock),
         )
         self.shell = self.replica.shell

@@ -36,8 +36,8 @@ class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def get_wait_seconds(params: object) -> int:
-    """Return the seconds for which a call of a tool may wait for news. They do not count against its deadline."""
-    return getattr(params, "wait", 0) if isinstance(params, Arguments) else 0
+    """Return the seconds for which a call may wait for news, or for GitHub. They are added to its deadline."""
+    return getattr(params, "wait", 0) if isinstance(params, Arguments) else getattr(params, "pause_seconds", 0)
 
 
 class PathOverlap(TypedDict):

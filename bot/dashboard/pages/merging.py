@@ -19,6 +19,7 @@ from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSu
 from bot.features.merging.listing import MergeListing
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.selection import find_parts
+from bot.features.merging.tools.pacing import choose_sender
 from bot.features.merging.tools.service import (
     ListOutdated,
     cancel_merge,
@@ -74,7 +75,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     item = _find_item(viewer, request)
     audience = viewer.audience
     language = audience.state.policy.language
-    send = request.parts.calls.ports.github.send
+    send = choose_sender(item, audience, request.parts.calls.ports)
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     listing = MergeListing({}, ())
     readable = await list_readable_pin_repos(find_parts(item, audience, FOREVER), viewer)

@@ -160,6 +160,10 @@ class MergeListRow:
     """Whether a runner tests a user outside the merge with it."""
 
 
+MAX_PAUSE_SECONDS = 1_800
+"""How long GitHub's rate limits may stretch the reading of hundreds of pull requests."""
+
+
 @dataclass(frozen=True, slots=True)
 class ListMerge:
     """Asks what a merge of the plan or pull request ``item`` would take, and how its last request stands."""
@@ -173,6 +177,10 @@ class ListMerge:
     despite_checks_of: tuple[str, ...] = ()
     despite_checks: bool = False
     wait_for_pins: bool = False
+
+    @property
+    def pause_seconds(self) -> int:
+        return 0 if self.only_request else MAX_PAUSE_SECONDS
 
 
 @dataclass(frozen=True, slots=True)
@@ -217,6 +225,10 @@ class RequestMerge:
     """The time of the list that the person was shown. Changes that were asked for since then stop the merge."""
     wait_for_pins: bool = False
     """Whether to wait for a release or a move by hand, even if the tests pass with the old pin."""
+
+    @property
+    def pause_seconds(self) -> int:
+        return 0 if self.cancel else MAX_PAUSE_SECONDS
 
 
 @dataclass(frozen=True, slots=True)

@@ -52,6 +52,7 @@ from bot.features.merging.texts import (
     explain_hold,
     explain_omission,
 )
+from bot.features.merging.tools.pacing import choose_sender
 from bot.features.merging.trial_texts import (
     PinReader,
     list_pin_findings,
@@ -102,7 +103,8 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     prediction = None
     if not arguments.only_request:
         waivers = Waivers(arguments.despite_checks, waived)
-        listing, prediction = await fetch_judged_listing(item, audience, caller.ports.github.send, waivers)
+        send = choose_sender(item, audience, caller.ports)
+        listing, prediction = await fetch_judged_listing(item, audience, send, waivers)
     _refuse_stray_waivers(waived, listing, audience)
     return describe_merge(
         item,
@@ -122,7 +124,8 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
 async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
     """Judge the checks of pull requests, and the merge of a plan, for ``ecos plan``. Raises UserMistake."""
     audience = make_audience(caller)
-    reads = _start_round(caller.ports.github.send)
+    item = caller.resolve_item(arguments.item) if arguments.item else None
+    reads = _start_round(choose_sender(item, audience, caller.ports) if item else caller.ports.github.send)
     pulls = [*map(caller.resolve_item, arguments.pulls)]
     summaries: dict[IssueId, CheckSummary | None] = {}
 
@@ -132,8 +135,7 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
     await reads.read_ahead([partial(fetch_summary, pull) for pull in pulls])
     prediction = None
     comments = None
-    if arguments.item:
-        item = caller.resolve_item(arguments.item)
+    if item:
         with suppress(Outage):
             listing = await fetch_merge_listing(item, audience, reads)
             prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
@@ -270,7 +272,7 @@ async def request_merge(
     """Record a request to merge exactly the pull requests that the person was shown. Raises UserMistake."""
     state = calls.replica.state
     requested_at = calls.ports.now()
-    send: Send = calls.ports.github.send
+    send = choose_sender(item, audience, calls.ports)
     if not state.policy.merge:
         raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):

@@ -9,7 +9,7 @@ from typing import Protocol
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
 from bot.errors import Outage
-from bot.features.merging.remote_repository import find_remote_repository
+from bot.features.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.preflight.branch_rules import check_branch_rules
 from bot.features.preflight.jobs import MachineOrder
 from bot.features.preflight.report import (
@@ -41,6 +41,7 @@ from bot.features.preflight.write_limit import check_write_limit
 from bot.features.runs import arguments as runs
 from bot.features.runs.service.handlers import RunService
 from bot.frozen import replace
+from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
@@ -221,7 +222,13 @@ async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[Preflig
     state = caller.state
     send = caller.ports.github.send
     remotes = [remote for repo in repos if (remote := find_remote_repository(repo, state, send))]
-    checks = [run_quick_check(str(remote.name), check_branch_rules(remote)) for remote in remotes]
+    slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
+
+    async def check_in_turn(remote: RemoteRepository) -> list[PreflightFinding]:
+        async with slots:
+            return await check_branch_rules(remote)
+
+    checks = [run_quick_check(str(remote.name), check_in_turn(remote)) for remote in remotes]
     if _acts_as_user(state):
         checks.append(run_quick_check("GitHub", check_token_scopes(send)))
     else:

@@ -26,6 +26,7 @@ from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.joint_rules import find_open_pull
 from bot.features.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim
+from bot.features.runs.service.batch_pacing import RATE_LIMIT_REASON, wait_for_room
 from bot.features.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
@@ -49,6 +50,7 @@ from bot.state.feature_tables.attempts import (
     AttemptBooking,
     get_profile_account,
 )
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
@@ -288,6 +290,7 @@ class AttemptStarter:
         profile = caller.holder.agent
         tried = self._postponements.list_postponed_issues(caller)
         await self.conflict_poller.poll_due_pulls(caller)
+        batch_issues = BATCH_ISSUES.of(caller.state)
         while self._has_room(caller, params, chain) and (
             item := self._build_selector(caller, params, chain).find_best_issue(tried)
         ):
@@ -295,7 +298,10 @@ class AttemptStarter:
             self._starts_in_progress[profile] += 1
             try:
                 with self._backlog.mark_claim_pending(item):
-                    if job := await self._try_start_attempt(caller, params, item, chain):
+                    if item in batch_issues and not await wait_for_room(caller, item):
+                        self._postponements.postpone_start(caller, item, RATE_LIMIT_REASON)
+                        tried.update(batch_issues)
+                    elif job := await self._try_start_attempt(caller, params, item, chain):
                         return job
             finally:
                 self._starts_in_progress[profile] -= 1
