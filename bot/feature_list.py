@@ -35,6 +35,7 @@ from bot.features.runs.drops.feature import DROPPING
 from bot.features.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.runs.removals.feature import REMOVALS
 from bot.features.runs.steering.feature import STEERING
+from bot.features.runs.workflows.feature import WORKFLOW_APPROVAL
 from bot.features.sessions.feature import SHARING
 from bot.features.split.feature import SPLITTING
 from bot.features.standing_back.feature import STANDING_BACK
@@ -80,6 +81,7 @@ FEATURES: tuple[Feature, ...] = (
     MERGING,
     DROPPING,
     STEERING,
+    WORKFLOW_APPROVAL,
     PLAN_COMMENT,
 )
 

@@ -79,6 +79,7 @@ class AgentAttemptEnding(StrEnum):
     """The attempt's runner stopped reporting to ecos."""
 
     WORKFLOW_FILES = "workflow-files"
+    """The work changes a workflow, and a person must push it by hand."""
     FOREIGN_COMMITS = "foreign-commits"
     """A person's commits on the branch could not be merged."""
 
@@ -86,6 +87,8 @@ class AgentAttemptEnding(StrEnum):
     """A person or a pause stopped the attempt, or the issue was closed, or its claim was lost."""
     ASKED = "asked"
     BLOCKED = "blocked"
+    AWAITS_APPROVAL = "awaits-approval"
+    """The work is finished, and the next attempt pushes it once a person has approved its workflows."""
 
     AGENT_FAILED = "agent-failed"
     """The agent fails on a trivial task in the same way, as when its model cannot be reached."""
@@ -131,7 +134,14 @@ NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
 
 Only ``AGENT_FAILED`` counts against the attempts of the day.
 """
-INTERRUPTIONS = frozenset({AgentAttemptEnding.STOPPED, AgentAttemptEnding.ASKED, AgentAttemptEnding.BLOCKED})
+INTERRUPTIONS = frozenset(
+    {
+        AgentAttemptEnding.STOPPED,
+        AgentAttemptEnding.ASKED,
+        AgentAttemptEnding.BLOCKED,
+        AgentAttemptEnding.AWAITS_APPROVAL,
+    }
+)
 """The endings in which the work was interrupted. They do not count against the issue's attempts."""
 REMARK_REASONS = frozenset({"changes-requested", "repair-requested"})
 """The reasons for a repair that are somebody's words, and that an agent's words can therefore settle."""

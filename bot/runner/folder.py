@@ -44,6 +44,8 @@ class SavedAttempt:
     """The output that explains the failure, for the next prompt."""
     unpushed_turn: int | None = None
     """The turn whose finished work this machine has failed to test, review or push. It needs no agent again."""
+    awaits_approval: bool = False
+    """Whether that work was kept for the approval of its workflows."""
     before: str = ""
     """The workspace's commit when the last agent started; empty once that agent's work was looked at."""
     error: str = ""

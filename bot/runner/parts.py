@@ -75,7 +75,7 @@ class RunnerParts:
 
     async def get_workspace(self, job: RunnerJob) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
-        rules = PublishRules(self.gather_secrets(job), self.profile.allow)
+        rules = PublishRules(self.gather_secrets(job), self.profile.allow, approved_workflows=job.approved_workflows)
         joint_branch = job.joint.branch if job.joint else ""
         return await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
 

@@ -41,3 +41,5 @@ class AttemptResult(NamedTuple):
     """What the agent answered to remarks, if it changed nothing for them."""
     unpublished: tuple[UnpublishedChange, ...] | None = None
     """What the issue's work lacks after a reply that came with no push."""
+    workflow_diff: str = ""
+    """The change of workflows that needs an approval."""

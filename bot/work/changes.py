@@ -11,6 +11,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
 from bot.state.feature_tables.drops import DROPPED_BASES
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
 from bot.state.feature_tables.plans import (
@@ -50,6 +51,7 @@ _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
     CLAIMS,
     EXPIRED_CLAIM_COUNTS,
     AGENT_RUNS,
+    HELD_WORKFLOWS,
     *HOLD_TABLES,
 )
 """The tables in which a change to one item's row affects only that item."""
@@ -110,6 +112,7 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
         blocking_statements,
         find_unconfirmed_no_change(item, state),
         has_own_stop(item, state),
+        find_unapproved_workflows(item, state) is None,
     )
 
 

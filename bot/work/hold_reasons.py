@@ -6,6 +6,7 @@ from operator import attrgetter
 from bot.record.action import BLOCKED_LABEL
 from bot.state import repo_settings
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
+from bot.state.feature_tables.held_workflows import find_unapproved_workflows
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -36,6 +37,8 @@ def find_hold_reasons(item: IssueId, work: DependencyGraph, get_hold_labels: Hol
         yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
     if pull := find_pull_that_lost_work(item, work.state):
         yield StatusReason(ReasonKind.WORK_REMOVED, (pull,))
+    if (held := find_unapproved_workflows(item, work.state)) and not held.repaired_pull:
+        yield StatusReason(ReasonKind.WORKFLOWS)
     yield from (StatusReason(ReasonKind.LABEL, label=label) for label in _find_hold_labels(item, work, get_hold_labels))
     if work.is_linked(item):
         originals = sorted(work.get_neighbours(item).originals)

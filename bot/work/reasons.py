@@ -44,6 +44,8 @@ class ReasonKind(StrEnum):
     """The pull request of the issue's joint run was closed. Another issue of that run has the question about it."""
     WORK_REMOVED = "work-removed"
     """The issue's work was taken out of its pull request."""
+    WORKFLOWS = "workflows"
+    """The finished work on the issue changes a workflow, which nobody has approved yet."""
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -89,6 +91,7 @@ STATUS_BY_REASON = {
     ReasonKind.STOPPED: WorkStatus.ON_HOLD,
     ReasonKind.PULL_CLOSED: WorkStatus.ON_HOLD,
     ReasonKind.WORK_REMOVED: WorkStatus.ON_HOLD,
+    ReasonKind.WORKFLOWS: WorkStatus.ON_HOLD,
     ReasonKind.LABEL: WorkStatus.ON_HOLD,
     ReasonKind.DUPLICATE: WorkStatus.ON_HOLD,
     ReasonKind.PARENT_DROPPED: WorkStatus.ON_HOLD,

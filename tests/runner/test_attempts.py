@@ -169,18 +169,6 @@ async def test_together_option_requires_a_plan_with_sub_issues(lab: Lab) -> None
 
 @pytest.mark.long
 @run_test_in_lab
-async def test_change_to_a_workflow_file_is_held_for_human_review(lab: Lab) -> None:
-    item = lab.open("api", "Change CI")
-    lab.scripts.set(item, Step(write={".github/workflows/ci.yml": "on: push\n"}))
-
-    _, said = await run_with_lab_profile(lab, "--once")
-
-    assert "changes .github/workflows/ci.yml. Review it" in said
-    assert (lab.pulls(), len(lab.scripts.starts(item))) == ({}, 1)
-
-
-@pytest.mark.long
-@run_test_in_lab
 async def test_rejected_push_keeps_the_work_and_is_retried_without_rerunning_the_agent(lab: Lab) -> None:
     item = lab.open("api", "Add a table")
     hook = lab.git.git.path(lab.issue(item).at.repo) / "hooks/pre-receive"

@@ -153,13 +153,6 @@ async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the
     assert "ECOS_DATA_DIR" not in of_agent + of_tests
 
 
-async def test_change_of_a_workflow_file_ends_the_attempt_without_a_push(machine: RunnerMachine) -> None:
-    agent = "mkdir -p .github/workflows; echo 'on: push' > .github/workflows/ci.yml"
-    attempt = await machine.claim_issue(agent)
-    assert (await attempt.run()).ending is AgentAttemptEnding.WORKFLOW_FILES
-    assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
-
-
 async def test_work_that_fails_the_tests_is_not_pushed(machine: RunnerMachine) -> None:
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
     assert (await attempt.run()).ending is AgentAttemptEnding.TESTS_FAILED

@@ -112,10 +112,11 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
     )
     command.usage = USAGES.get(spec.name) or _format_usage(spec)
     if spec.name == "approve":
-        from bot.cli.plans import approval  # noqa: PLC0415 no other command needs it
+        from bot.cli.plans import approval, workflow_approval  # noqa: PLC0415 no other command needs them
 
-        command.callback = pass_environment(partial(approval.approve_draft, run))
-        command.params.append(approval.TOGETHER_OPTION)
+        approve_draft = partial(approval.approve_draft, run)
+        command.callback = pass_environment(partial(workflow_approval.approve_workflows_or_draft, approve_draft))
+        command.params += (approval.TOGETHER_OPTION, *workflow_approval.OPTIONS)
     if spec.name == "split":
         from bot.cli.plans import split_command  # noqa: PLC0415 no other command needs it
 

@@ -16,6 +16,7 @@ from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.story import StoryTeller
+from bot.dashboard.review.workflows import WaitingWorkflows, describe_waiting_workflows
 from bot.dashboard.translation import message
 from bot.features.checks.conversation import describe_conversation
 from bot.features.checks.issue_review import list_verdicts
@@ -37,6 +38,7 @@ from bot.vocabulary import IssueId, Permission, RepoId
 class ReviewPage(Review):
     overview: Overview
     remarking: Remarking
+    workflows: WaitingWorkflows
     known_heads: list[str]
     is_plan: bool
     longest: int
@@ -111,6 +113,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         **vars(review),
         overview=overview,
         remarking=remarking,
+        workflows=await describe_waiting_workflows(plan, viewer),
         known_heads=sorted({*stored_heads, *_list_heads(review)}),
         is_plan=is_plan,
         longest=MAX_ANSWER_LENGTH,

@@ -65,15 +65,19 @@ def was_readable_before(shown: ChangedComment, request: CommentId, requested_at:
 
 async def fetch_shown_warnings(request: CommentWritten, state: State, send: Send) -> set[str]:
     """Fetch the keys of the warnings that the thread had before the comment ``request``. Raises Outage."""
+    return {key for body in await fetch_earlier_own_comments(request, state, send) for key in read_warning_keys(body)}
+
+
+async def fetch_earlier_own_comments(request: CommentWritten, state: State, send: Send) -> list[str]:
+    """Fetch the texts that ecos's comments had before ``request`` in its thread, and still have. Raises Outage."""
     thread = request.item.id
     remote = find_remote_repository(thread.repo, state, send)
     if remote is None or state.app is None:
-        return set()
+        return []
     endpoint = ListEndpoint("comments", f"issues/{thread.number}/comments", ChangedComment, size=100)
-    return {
-        key
+    return [
+        comment.body or ""
         for comment in await remote.fetch_list(endpoint) or ()
         if to_actor(comment.user).id == state.app.user
         if was_readable_before(comment, request.comment.id, request.comment.created_at)
-        for key in read_warning_keys(comment.body or "")
-    }
+    ]

@@ -13,6 +13,7 @@ from bot.features.runs.pin_arguments import CommandText, CommitId, FailedCommand
 from bot.features.runs.verdicts.rule import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, UnpublishedChange
+from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
@@ -300,6 +301,10 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot has ``runs.append_transcript``, and accepts ``PushedWork.sources``."""
     takes_replies: bool = False
     """Whether the bot accepts ``End.reply``, ``End.unpublished``, and the endings ``replied`` and ``looped``."""
+    takes_workflows: bool = False
+    """Whether the bot accepts ``End.workflow_diff`` and the ending ``awaits-approval``."""
+    approved_workflows: str = ""
+    """The digest of the only change of workflows that this attempt may push."""
     judged_commits: tuple[JudgedCommit, ...] = ()
     """The earlier commits of each issue whose verdict this attempt can change."""
     weakening_commits: tuple[str, ...] = ()
@@ -449,6 +454,8 @@ class End(Arguments, frozen=True, omit_defaults=True):
     """What the agent answered to remarks, if it changed nothing for them. Secrets are masked in it."""
     unpublished: tuple[UnpublishedChange, ...] | None = None
     """What the issue's work lacks after a reply that came with no push."""
+    workflow_diff: Annotated[str, Meta(max_length=MAX_EXACT_DIFF_CHARS)] = ""
+    """With the ending ``awaits-approval``, all that the work changes in workflows."""
 
 
 class ListSiblings(Arguments, frozen=True):

@@ -26,6 +26,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.run_requests import find_script
@@ -113,6 +114,7 @@ class EndCalled(FeatureInbound):
     """The proof of the issue's last commit, with the changes that this attempt has left unpublished."""
     lacks_work: bool = False
     """Whether one of those may be part of the work."""
+    workflow_diff: WorkflowDiff | None = None
 
 
 @kind("base-called")
@@ -269,6 +271,8 @@ def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: In
     attempt = replace(fact.attempt, token=index)
     attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
+    if (held := HELD_WORKFLOWS.of(branch).get(fact.item)) and held.approved_at is None:
+        HELD_WORKFLOWS.drop(branch, fact.item, index)  # Something else was asked for, or nothing would have begun.
     account = get_profile_account(attempt.profile, branch)
     running = (*account.running, replace(fact.booking, token=index))
     account = replace(account, declared=fact.booking.declared, running=running)
@@ -289,6 +293,9 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
+    if fact.pull and fact.item in HELD_WORKFLOWS.of(branch):
+        HELD_WORKFLOWS.drop(branch, fact.item, index)
+        counts_today = fact.time > 0  # The day has counted the attempt that did the approved work.
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
     account = replace(

@@ -17,6 +17,7 @@ _WORKING_AGENT_ENDINGS = frozenset(
         *(
             AgentAttemptEnding.PULL_REQUEST,
             AgentAttemptEnding.REPLIED,
+            AgentAttemptEnding.AWAITS_APPROVAL,
             AgentAttemptEnding.TESTS_FAILED,
             AgentAttemptEnding.BASE_FAILED,
             AgentAttemptEnding.REFUSED,

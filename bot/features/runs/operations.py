@@ -8,6 +8,7 @@ from bot.features.runs import drop_arguments as drops
 from bot.features.runs import pin_arguments
 from bot.features.runs.jobs import arguments as jobs
 from bot.features.runs.reviews import arguments as reviews
+from bot.features.runs.workflows import arguments as workflows
 
 if TYPE_CHECKING:
     from bot.features.runs.service.handlers import RunService
@@ -156,6 +157,19 @@ FOLLOW_DROP = Operation(
     result=drops.DropProgress,
     handler=lambda bot: _get_run_service(bot).follow_drop,
     effect=READS,
+)
+LIST_WORKFLOWS = Operation(
+    name="runs.list_workflows",
+    params=workflows.ListWorkflowDiffs,
+    result=tuple[workflows.WaitingDiff, ...],
+    handler=lambda bot: _get_run_service(bot).list_workflow_diffs,
+    effect=READS,
+)
+APPROVE_WORKFLOWS = Operation(
+    name="runs.approve_workflows",
+    params=workflows.ApproveWorkflowDiffs,
+    result=int,
+    handler=lambda bot: _get_run_service(bot).approve_workflow_diffs,
 )
 BEGIN_REVIEW = Operation(
     name="runs.begin_review",

@@ -40,6 +40,7 @@ from bot.features.runs.repair_triggers import list_repair_triggers
 from bot.features.runs.reviews.rules import charge_lost_review
 from bot.features.runs.turns.batches import select_deciding_runs
 from bot.features.runs.turns.guard import StartGuard
+from bot.features.runs.workflows.facts import decide_hold
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -368,6 +369,7 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         after_end = situation.with_facts_applied((ended,)).known
         return Decision((ended, *replies.settle_remarks(item, claim.pull, after_end, situation.now)))
     release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
+    release_facts += tuple(decide_hold(call, booking, claim, state))
     need = find_need_after_attempt(ended, booking, state, situation.now)
     return Decision((ended, *release_facts, *_doubt_failures(ended, state, situation.now))) + (
         _decide_question(call, need, claim.holder, item) if need else EMPTY_DECISION

@@ -40,6 +40,8 @@ class TurnCause(StrEnum):
     """The planner reads a person's wish for the plan."""
     RESERVED = "reserved"
     """The repair is left to the agent that made the pull request, for a limited time."""
+    KEPT_ELSEWHERE = "kept-elsewhere"
+    """The push of approved work is left to the runner that keeps it, for a limited time."""
     MERGING = "merging"
     DROPPING = "dropping"
     """The work of a dropped issue is being taken out of the pull request."""
@@ -48,6 +50,8 @@ class TurnCause(StrEnum):
     BLOCKED = "blocked"
     JOINED = "joined"
     """The issue's work is done, and is reviewed once the rest of its joint run is."""
+    LATER_WORKFLOWS = "later-workflows"
+    """The issue's change of workflows is approved together with those that its plan is about to get."""
     NEXT_ROUND = "next-round"
     """Starting the issue now would make two pull requests of its joint run wait for each other."""
     CLOSED_PULL = "closed-pull"
@@ -85,6 +89,8 @@ class TurnCause(StrEnum):
     """The runner's agent gave the issue back, and is not offered it again."""
     ELSEWHERE = "elsewhere"
     """The pull request to repair is in another repository than its issue."""
+    WORKFLOWS = "workflows"
+    """The finished work changes a workflow, and is not pushed before an approval."""
     QUESTION = "question"
     NO_CHANGE = "no-change"
     """An agent says that the issue needs no change, and a person must confirm that."""
@@ -129,10 +135,12 @@ _MOVER_BY_CAUSE = {
     TurnCause.CATCHING_UP: Mover.TIME,
     TurnCause.WISH: Mover.TIME,
     TurnCause.RESERVED: Mover.TIME,
+    TurnCause.KEPT_ELSEWHERE: Mover.TIME,
     TurnCause.MERGING: Mover.TIME,
     TurnCause.BACKOFF: Mover.TIME,
     TurnCause.BLOCKED: Mover.OTHER_WORK,
     TurnCause.JOINED: Mover.OTHER_WORK,
+    TurnCause.LATER_WORKFLOWS: Mover.OTHER_WORK,
     TurnCause.NEXT_ROUND: Mover.OTHER_WORK,
     TurnCause.CLOSED_PULL: Mover.OTHER_WORK,
 }

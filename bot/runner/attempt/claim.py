@@ -149,6 +149,7 @@ class AttemptClaim:
             result.failed_command if self.job.takes_results else None,
             result.reply,
             result.unpublished,
+            result.workflow_diff,
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail

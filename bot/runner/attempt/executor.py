@@ -152,13 +152,15 @@ class AttemptExecutor:
         is_fault = result.ending in MACHINE_FAULTS or result.ending is AgentAttemptEnding.SIGNING
         if is_fault or result.ending is AgentAttemptEnding.REFUSED:
             add_to_log(self._files.log, result.detail)
-        is_work_held_up = is_fault and self.claim.stage in ("judge", "push")
+        awaits_approval = result.ending is AgentAttemptEnding.AWAITS_APPROVAL
+        is_work_held_up = awaits_approval or (is_fault and self.claim.stage in ("judge", "push"))
         if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not is_work_held_up:
             return
         is_success = result.ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
         failure = "" if is_success else result.detail
         self._files.save_failed_output(result.whole_output)
         saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
+        saved.awaits_approval = awaits_approval
         if is_success:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, reviews=None)
             saved = replace(saved, was_idle=False, last_words="")
@@ -274,6 +276,8 @@ class AttemptExecutor:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
         if saved.is_outdated(self.job.text_digest):
             return False
+        if saved.awaits_approval and self.job.turn and not self.job.approved_workflows:
+            return False  # A new remark has ended the wait.
         if saved.unpushed_turn == self.job.turn and not workspace.set_aside_location:
             return True
         if not self.job.turn and self.job.number in workspace.joined_issues:

@@ -10,13 +10,14 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.held_workflows import hold_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.reviewing.mending import MendingRound
 from bot.runner.attempt.reviewing.reviewer import WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
 from bot.runner.folder import Stage
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.push_errors import ContentRefused
+from bot.runner.git.push_errors import ContentRefused, WorkflowsUnapproved
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import (
@@ -96,6 +97,8 @@ class WorkJudge:
             self._claim.is_publishing = False
             await self._claim.ensure_still_valid()
             return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
+        except WorkflowsUnapproved as refusal:
+            return await hold_workflows(self._parts, self._job, refusal)
         finally:
             await self._branch_lock.release()
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
@@ -175,6 +178,7 @@ class WorkJudge:
                 await self._gather_evidence(workspace, unpublished, passed),
                 review=review,
                 merged_onto=workspace.head_commit if is_clean_merge else "",
+                diff_digest=await workspace.read_diff_digest(commit or workspace.published_commit),
             )
             await self._confirm_push(workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle)
             own_commit = commit or workspace.published_commit

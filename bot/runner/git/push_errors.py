@@ -18,6 +18,14 @@ class NeedsPerson(UserMistake):
     """
 
 
+class WorkflowsUnapproved(NeedsPerson):
+    """The work changes workflows as in ``diff``, which no person has approved."""
+
+    def __init__(self, message: str, diff: str) -> None:
+        super().__init__(message)
+        self.diff = diff
+
+
 class ForeignCommitsConflict(NeedsPerson):
     """Commits that reached GitHub meanwhile conflict with the work. A later attempt gets the conflicts."""
 

@@ -33,6 +33,7 @@ from bot.runner.git.push_errors import (
     NeedsPerson,
     PlanBranchConflict,
     PullClosed,
+    WorkflowsUnapproved,
 )
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
 from bot.runner.git.served import ServedCopy
@@ -43,10 +44,12 @@ from bot.runner.git.unpublished.shelved import find_shelved_work
 from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
 from bot.runner.git.unpublished_ledger import make_printable
 from bot.runner.git.work_folder import SPARE_TREE_NAME, Copy, WorkFolder, name_test_checkout
+from bot.runner.git.workflows import lacks_workflow_right, read_workflow_diff
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import shell_join
+from bot.text.exact_diff import digest_exact_diff
 from bot.text.issue_commits import make_subject_distinct
 from bot.toolchains.toolchain import LINKS_FOLDER
 
@@ -663,10 +666,16 @@ class Workspace:
             raise GitFailed("it is the default branch")
         record.sent = commit
         self._save_record(busy=record.busy)
-        self._refuse_workflow_changes(changes, commit)
+        if workflows := [*filter(is_workflow_file, changes.unpublished)]:
+            diff = await read_workflow_diff(self._clone.git, record.start, commit, workflows)
+            if digest_exact_diff(diff) != self._rules.approved_workflows:
+                raise WorkflowsUnapproved(self._describe_push_by_hand(workflows, commit), diff)
         try:
             await self._clone.push(git, record, commit)
         except PushRejected as rejection:
+            if workflows and lacks_workflow_right(rejection):
+                advice = self._describe_push_by_hand(workflows, commit)
+                raise NeedsPerson(f"the token may not change workflows, and {advice}") from None
             record.sent = ""
             self._save_record(busy=record.busy)
             if rejection.is_stale:
@@ -721,15 +730,13 @@ class Workspace:
                 parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
         return await self._author.create_commit(changes.tree, parents, message)
 
-    def _refuse_workflow_changes(self, changes: CheckedChanges, commit: str) -> None:
-        """Raise NeedsPerson if the work changes a workflow."""
-        if workflows := [*filter(is_workflow_file, changes.unpublished)]:
-            target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
-            command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
-            raise NeedsPerson(
-                f"the work on {self.ref} changes {sanitize_message(', '.join(workflows))}. "
-                f"Review it in {self.path}, and push it yourself: {command}"
-            )
+    def _describe_push_by_hand(self, workflows: Sequence[str], commit: str) -> str:
+        target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
+        command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
+        return (
+            f"the work on {self.ref} changes {sanitize_message(', '.join(workflows))}. "
+            f"Review it in {self.path}, and push it yourself: {command}"
+        )
 
     def was_renamed(self) -> bool:
         """Return whether an attempt has meanwhile taken the workspace under a new name of its repository."""

@@ -238,7 +238,7 @@ class Run:
         early_endings = (AgentAttemptEnding.CLONE_FAILED, AgentAttemptEnding.STOPPED)
         for attempt in reversed(self.attempts):
             if attempt.time or attempt.ending not in early_endings:
-                return attempt.ending is AgentAttemptEnding.PUSH_FAILED
+                return attempt.ending in (AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.AWAITS_APPROVAL)
         return False
 
 

@@ -15,6 +15,7 @@ _HELD_UP = (
     AgentAttemptEnding.PUSH_FAILED,
     AgentAttemptEnding.SIGNING,
     AgentAttemptEnding.WORKFLOW_FILES,
+    AgentAttemptEnding.AWAITS_APPROVAL,
     AgentAttemptEnding.BASE_FAILED,
 )
 """The endings after which a later attempt publishes the finished work without an agent."""

@@ -69,7 +69,6 @@ FAILING_MENDS = {
     "adds a secret": "echo A=1 > .env",
     "is refused by GitHub": f"echo {FOREIGN_KEY} > note.txt",
     "nests a repository": "git init -q inner",
-    "changes a workflow": "mkdir -p .github/workflows; echo x > .github/workflows/ci.yml",
     "undoes the work": "rm table.txt",
 }
 

@@ -46,7 +46,7 @@ JOB = RunnerJob(
 class ScriptedWorkspace(Workspace):
     """A workspace that has only its record.
 
-    The check refuses the work `secret`, GitHub refuses `unwanted`, and `workflow` changes a workflow.
+    The check refuses the work `secret`, and GitHub refuses `unwanted`.
     """
 
     place_siblings = write_dependency_files = returning(None)
@@ -70,7 +70,7 @@ class ScriptedWorkspace(Workspace):
         return tuple(self.record.conflicts)
 
     async def collect_changes(self):
-        path = ".github/workflows/ci.yml" if self.commit == "workflow" else "a.py"
+        path = "a.py"
         return CheckedChanges(
             commit=self.commit,
             files=() if self.commit == "base" else (path,),

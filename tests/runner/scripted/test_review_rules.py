@@ -39,7 +39,7 @@ def describe_review(result):
         (("mend",), ["first", "fails"], "mend", "fails"),
         ((OBJECTS,), ["first", "second"], "work", "second"),
         ((OBJECTS,), ["first", "fails"], "work", "first"),
-        *(((mend,), ["first"], "work", "first") for mend in ("-", "base", "red", "secret", "workflow", "mend crashed")),
+        *(((mend,), ["first"], "work", "first") for mend in ("-", "base", "red", "secret", "mend crashed")),
         (("unwanted",), ["first", ""], "work", "first"),
     ],
 )

@@ -8,6 +8,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.pulls import find_pull_cause
+from bot.features.runs.workflows.waiting import find_approval_subject, name_version
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
@@ -84,6 +85,10 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
         if _is_review_coming(question.unchanged_in, work):
             return None  # The user confirms it there.
         return Event(NO_CHANGE, frozenset({entry.key}), entry.item, entry.since, is_fault=True)
+    if entry.turns and entry.turns[0].cause is TurnCause.WORKFLOWS:
+        keys = frozenset(f"workflows:{name_version(turn.item, work.state)}" for turn in entry.turns)
+        plan = find_approval_subject(entry.turns[0].item, work.model)
+        return Event(TurnCause.WORKFLOWS.value, keys, plan, entry.since)
     if _was_ordered_by_person(entry, work.state):
         return None
     return Event(

@@ -28,6 +28,7 @@ _KINDS_WITH_OWN_COMMENT = (
     AwarenessRuleId.QUESTION,
     AwarenessRuleId.NOT_PLANNED,
     NeedKind.PROPOSAL,
+    TurnCause.WORKFLOWS,
     TurnCause.UNTAKEN_JOB,
 )
 _KINDS_IN_MERGE_REPORT = (AwarenessRuleId.OLD_PIN, NeedKind.BRANCH_UNTESTED, NeedKind.PIN)

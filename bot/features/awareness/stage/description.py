@@ -80,7 +80,7 @@ def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -
             return f"/masters/{target}#needs" if plan in audience.work.masters else "/"
         case PlanCondition.AFTER_OTHER_WORK:
             return f"/issues/{target}"
-        case PlanCondition.REVIEW:
+        case PlanCondition.REVIEW | PlanCondition.WORKFLOWS:
             return f"/review/{target}"
         case _:
             return f"/merge/{target}" if audience.is_open(plan) else ""

@@ -165,6 +165,8 @@ class StageFinder:
         movers = {turn.mover for turn in turns}
         if movers & {Mover.AGENT, Mover.RUNNER}:
             return PlanPosition(PlanCondition.AT_WORK, counts)
+        if any(turn.cause is TurnCause.WORKFLOWS and turn.item in contained for turn in turns):
+            return PlanPosition(PlanCondition.WORKFLOWS, counts)
         if Mover.TIME in movers:
             return PlanPosition(PlanCondition.WAITING, counts)
         if merge:

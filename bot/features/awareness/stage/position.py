@@ -28,6 +28,8 @@ class PlanCondition(StrEnum):
     AFTER_OTHER_WORK = "after-other-work"
     """All that is left waits for work outside the plan, which has its own turns."""
     STANDS_STILL = "stands-still"
+    WORKFLOWS = "workflows"
+    """Changes of workflows wait for an approval."""
     REVIEW = "review"
     MERGING = "merging"
     MERGE_WAITS = "merge-waits"
@@ -46,6 +48,7 @@ STAGE_BY_CONDITION = {
     PlanCondition.WAITING: PlanStage.WORK,
     PlanCondition.AFTER_OTHER_WORK: PlanStage.WORK,
     PlanCondition.STANDS_STILL: PlanStage.WORK,
+    PlanCondition.WORKFLOWS: PlanStage.WORK,
     PlanCondition.REVIEW: PlanStage.REVIEW,
     PlanCondition.MERGING: PlanStage.MERGING,
     PlanCondition.MERGE_WAITS: PlanStage.MERGING,
@@ -55,6 +58,7 @@ STAGE_BY_CONDITION = {
 }
 HELD_CONDITIONS = (
     PlanCondition.STANDS_STILL,
+    PlanCondition.WORKFLOWS,
     PlanCondition.MERGE_WAITS,
     PlanCondition.MERGE_STOPPED,
     PlanCondition.BRANCH_HARMED,

@@ -38,6 +38,7 @@ _CALM_ENDINGS = (
     None,
     AgentAttemptEnding.PULL_REQUEST,
     AgentAttemptEnding.REPLIED,
+    AgentAttemptEnding.AWAITS_APPROVAL,
     AgentAttemptEnding.ASKED,
     AgentAttemptEnding.BLOCKED,
     AgentAttemptEnding.STOPPED,

@@ -25,7 +25,7 @@ from bot.features.runs.pin_arguments import PassedTests
 from bot.features.runs.pin_facts import PushAnnounced
 from bot.features.runs.push_facts import PushCalled
 from bot.features.runs.reviews.arguments import BeginReview, ReportReview, ReviewAllowance
-from bot.features.runs.service import drops, listing, requesting, reviews
+from bot.features.runs.service import drops, listing, requesting, reviews, workflows
 from bot.features.runs.service.agent_callers import (
     build_agent_caller,
     build_agent_caller_for_dry_run,
@@ -51,6 +51,7 @@ from bot.features.runs.service.units import compute_remaining, convert_dollars_t
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.progress import ProgressCache
 from bot.features.runs.turns.trials import ComingTrials
+from bot.features.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs, WaitingDiff
 from bot.frozen import replace
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
@@ -131,6 +132,12 @@ class RunService:
 
     async def follow_drop(self, caller: Caller, params: drop_types.FollowDrop) -> drop_types.DropProgress:
         return drops.describe_progress(caller, params)
+
+    async def list_workflow_diffs(self, caller: Caller, params: ListWorkflowDiffs) -> tuple[WaitingDiff, ...]:
+        return workflows.list_diffs(caller, params)
+
+    async def approve_workflow_diffs(self, caller: Caller, params: ApproveWorkflowDiffs) -> int:
+        return await workflows.approve_diffs(self._calls, caller, params)
 
     async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
         """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
@@ -385,6 +392,7 @@ class RunService:
             lacks_work=any(change.may_be_work for change in params.unpublished or ()),
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
+        call, diff_texts = workflows.add_workflow_diff(self._calls, call, params.workflow_diff)
         call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
         self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
         ended = rules.build_attempt_ended(call, booking)
@@ -395,6 +403,7 @@ class RunService:
             *texts,
             *delivered_texts,
             *fault_texts,
+            *diff_texts,
             *result_texts,
             *reply_texts,
             *proof_texts,

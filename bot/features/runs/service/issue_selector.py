@@ -25,6 +25,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
+from bot.state.feature_tables.held_workflows import find_unapproved_workflows
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
@@ -51,6 +52,8 @@ SKIP_REASON_TEXTS = {
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
     TurnCause.STOPPED: "stopped (`/ecos release` on the stopped issue or plan ends that)",
     TurnCause.MANUAL_STEP: "for a person (do the step that `ecos brief` names, then close it)",
+    TurnCause.WORKFLOWS: "with a changed workflow (`ecos approve --workflows PLAN` shows it)",
+    TurnCause.KEPT_ELSEWHERE: "left to the runner that keeps the approved work",
     TurnCause.ELSEWHERE: "with a pull request in another repository",
     TurnCause.MERGING: "with a pull request that waits to be merged",
     TurnCause.OTHER_PROFILE: "meant for another profile",
@@ -246,6 +249,8 @@ class IssueSelector:
         for item in sorted_items.list_with_status(WorkStatus.ON_HOLD):
             if has_own_stop(item, self._state) or find_stopped_plan(item, work):
                 reasons[SKIP_REASON_TEXTS[TurnCause.STOPPED]].append(item)
+            elif find_unapproved_workflows(item, self._state):
+                reasons[SKIP_REASON_TEXTS[TurnCause.WORKFLOWS]].append(item)
             elif work.is_manual_step_due(item):
                 reasons[SKIP_REASON_TEXTS[TurnCause.MANUAL_STEP]].append(item)
             else:

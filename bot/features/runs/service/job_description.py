@@ -19,6 +19,7 @@ from bot.state.feature_tables.attempts import (
     Run,
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
+from bot.state.feature_tables.held_workflows import find_approved_workflows
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
@@ -82,6 +83,7 @@ def add_attempt_to_job(
     run_after_failure = replace(run, used=run.used + booking.usage)
     member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
     judged = list_commits_to_judge(job, booking.item, caller)
+    approved = find_approved_workflows(booking.item, state)
     return replace_struct(
         job,
         judged_commits=judged,
@@ -98,6 +100,8 @@ def add_attempt_to_job(
         takes_proof=True,
         takes_transcript=True,
         takes_replies=True,
+        takes_workflows=True,
+        approved_workflows=approved.diff.digest if approved else "",
         books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),

@@ -28,6 +28,7 @@ from bot.work.status import is_open_issue_in_served_repo
 
 _ENDINGS_FOR_OLDER_RUNNERS = {
     AgentAttemptEnding.REPLIED: AgentAttemptEnding.PULL_REQUEST,
+    AgentAttemptEnding.AWAITS_APPROVAL: AgentAttemptEnding.WORKFLOW_FILES,
     AgentAttemptEnding.LOOPED: AgentAttemptEnding.SILENT,
     AgentAttemptEnding.REFUSED: AgentAttemptEnding.TESTS_FAILED,
     AgentAttemptEnding.SIGNING: AgentAttemptEnding.PUSH_FAILED,

@@ -7,7 +7,7 @@ own, leaves its place to the next.
 from collections import Counter
 
 from bot.features.runs.turn import TurnCause
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.batches import BATCH_ISSUES, Batch
 from bot.state.feature_tables.holds import find_open_question
@@ -18,6 +18,7 @@ MAX_ALIKE_FAILURES = 3
 _ENDINGS_WITH_CHANGE = (
     AgentAttemptEnding.PULL_REQUEST,
     AgentAttemptEnding.WORKFLOW_FILES,
+    AgentAttemptEnding.AWAITS_APPROVAL,
 )
 
 
@@ -51,3 +52,12 @@ def _has_made_change(run: Run) -> bool:
 def _waits_for_answer(issue: IssueId, state: State) -> bool:
     question = find_open_question(issue, state)
     return question is not None and question.unchanged_in is None
+
+
+def is_left_behind(issue: IssueId, state: State) -> bool:
+    """Return whether the repository of ``issue`` keeps failing, so that its batch is reviewed without it."""
+    run = AGENT_RUNS.of(state).get(issue)
+    if run is None or issue not in BATCH_ISSUES.of(state):
+        return False
+    endings = [attempt.ending for attempt in run.attempts if attempt.ending][-MAX_ALIKE_FAILURES:]
+    return len(endings) == MAX_ALIKE_FAILURES and MACHINE_FAULTS.issuperset(endings)

@@ -6,10 +6,12 @@ from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import Mover, Turn, TurnCause
 from bot.features.runs.turns.asked_work import find_asked_work
+from bot.features.runs.turns.batches import is_left_behind
 from bot.features.runs.turns.drops import find_drop_turn
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.turns.runners import StartTurnFinder, is_agent_at_work
+from bot.features.runs.workflows.waiting import find_approval_subject
 from bot.features.split.facts import SPLITS
 from bot.frozen import replace
 from bot.record.draft import DraftPurpose
@@ -17,6 +19,7 @@ from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
@@ -40,6 +43,7 @@ _CAUSE_BY_REASON = {
     ReasonKind.DROP_PROPOSED: TurnCause.DROP_PROPOSED,
     ReasonKind.GIVEN_BACK: TurnCause.GIVEN_BACK,
     ReasonKind.STOPPED: TurnCause.STOPPED,
+    ReasonKind.WORKFLOWS: TurnCause.WORKFLOWS,
     ReasonKind.PULL_CLOSED: TurnCause.CLOSED_PULL,
     ReasonKind.WAITS_FOR_DROPPED: TurnCause.DROPPED,
 }
@@ -65,7 +69,22 @@ class TurnFinder:
         turn = self._find_own_turn(item)
         if turn.cause is TurnCause.REVIEW and self.joint_runs.find_plan(item) in self.growing_plans:
             return replace(turn, cause=TurnCause.JOINED)
+        if turn.cause is TurnCause.WORKFLOWS and find_approval_subject(item, self.work) in self._plans_awaiting_diffs:
+            return replace(turn, cause=TurnCause.LATER_WORKFLOWS)
         return turn
+
+    @cached_property
+    def _plans_awaiting_diffs(self) -> set[IssueId]:
+        """The plans with a kept change of workflows, to which other issues may soon add theirs."""
+        issues = (issue for issue in HELD_WORKFLOWS.of(self._state) if self.work.sees(issue.repo))
+        plans = {find_approval_subject(issue, self.work) for issue in issues}
+        return {*filter(self._is_being_worked_on, plans)}
+
+    def _is_being_worked_on(self, plan: IssueId) -> bool:
+        turns = map(self._find_own_turn, find_remaining_items(plan, self.work))
+        return plan in self.items_being_filed or any(
+            turn.mover in (Mover.AGENT, Mover.RUNNER) or turn.cause is TurnCause.CATCHING_UP for turn in turns
+        )
 
     def awaits_trial(self, pull: IssueId) -> bool:
         """Return whether the review of ``pull`` is put off until a runner has tried its pins."""
@@ -83,8 +102,10 @@ class TurnFinder:
         return plans
 
     def _will_add_commit(self, issue: IssueId) -> bool:
+        if is_left_behind(issue, self._state):
+            return False
         turn = self._find_own_turn(issue)
-        if turn.cause is TurnCause.QUESTION:
+        if turn.cause in (TurnCause.QUESTION, TurnCause.WORKFLOWS):
             return True
         # A merge may wait for the review of the other pull requests.
         is_moving = turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)

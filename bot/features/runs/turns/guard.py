@@ -10,9 +10,13 @@ from bot.features.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import IssueId
+from bot.state.feature_tables.held_workflows import find_held_workflows
+from bot.vocabulary import HOUR, IssueId
 from bot.work.status import build_work_for_readers
 from bot.work.stops import find_stopped_plan
+
+TIME_TO_PUSH_KEPT_WORK = HOUR
+"""For so long after an approval, only the runner that keeps the work may take it. Another would start an agent."""
 
 
 class StartGuard:
@@ -38,6 +42,8 @@ class StartGuard:
         ``basis`` lists the unmerged issues that it builds on in the joint run of ``joint_plan``.
         """
         state = self._budget.state
+        if kept := self._find_wait_for_workflows(issue):
+            return kept
         opens_pull = not is_repair and needs_new_pull(issue, joint_plan, state)
         closed_pull_count = self._closed_pull_count if opens_pull else None
         if limit := self._find_repository_obstacle(issue.repo, closed_pull_count):
@@ -53,6 +59,16 @@ class StartGuard:
             return TurnCause.RUNNING
         batch = BATCH_ISSUES.of(state).get(issue)
         return self._find_batch_obstacle(batch) if batch and not (is_repair or is_named) else None
+
+    def _find_wait_for_workflows(self, issue: IssueId) -> TurnCause | None:
+        held = find_held_workflows(issue, self._budget.state)
+        if held is None:
+            return None
+        if held.approved_at is None:
+            return TurnCause.WORKFLOWS
+        # A runner without a name is the one that a person would start.
+        may_take = self._runner in ("", held.runner) or self._budget.now >= held.approved_at + TIME_TO_PUSH_KEPT_WORK
+        return None if may_take else TurnCause.KEPT_ELSEWHERE
 
 
 def count_closed_pulls(budget: ProfileBudget) -> int:

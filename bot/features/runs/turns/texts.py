@@ -7,6 +7,7 @@ from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.workflows.waiting import find_approval_subject
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.text.templates import Markdown, MessageTemplates
@@ -58,9 +59,11 @@ def leave_to_operator(text: Markdown, audience: Audience, language: Language) ->
 
 
 def _find_item_for_command(turn: Turn, audience: Audience) -> IssueId:
-    """Return the item that the remedy's command names: a stopped plan, a dropped issue, or the turn's own."""
+    """Return the item that the remedy's command names: a plan, a dropped issue, or the turn's own."""
     if turn.cause is TurnCause.STOPPED:
         return find_stopped_plan(turn.item, audience.work) or turn.item
+    if turn.cause is TurnCause.WORKFLOWS:
+        return find_approval_subject(turn.item, audience.work)
     if turn.cause is TurnCause.DROPPED_WORK and turn.pull:
         dropped = list_dropped_issues(turn.pull, audience.state)
         return next(filter(audience.can_see_item, dropped), turn.item)

@@ -15,7 +15,6 @@ from bot.runner.attempt.intent import record_summary
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.trial import does_trial_fail_alike
-from bot.runner.git.check import is_workflow_file
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -65,6 +64,8 @@ class MendingRound:
         """Return whether ``review`` has complaints, and the author has its round left, with time and money."""
         reviews = self._files.read_saved_attempt().reviews
         if reviews is None or reviews.answered or not has_objections(review):
+            return False
+        if self._job.approved_workflows:  # A mend could need another approval.
             return False
         await self._claim.ensure_still_valid()  # Its answer says what the review has left.
         if not self._claim.may_run_agent_again:
@@ -175,9 +176,7 @@ class MendingRound:
         workspace.raise_for_findings(changes)
         if not await workspace.has_changed_since(before.record.commit):
             return "the author changed nothing"
-        if not changes.edited:
-            return "the mend undoes all of the work"
-        return "the mend changes a workflow" if any(map(is_workflow_file, changes.unpublished)) else ""
+        return "" if changes.edited else "the mend undoes all of the work"
 
     def _mark_work_unfinished(self) -> None:
         """Let author and reviewer run again, since a person's answer may change what is right."""

@@ -19,7 +19,6 @@ from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import PassedWork
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import is_workflow_file
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -56,8 +55,7 @@ class WorkReviewer:
         If a reviewer must start, the plan's branch is left to other work.
         """
         reviewer = self._parts.profile.reviewer_profile
-        # The runner never pushes a change of a workflow.
-        if reviewer is None or any(map(is_workflow_file, changes.unpublished)):
+        if reviewer is None:
             return None
         git = self._parts.workspaces.get_clone(workspace.remote).git
         tree = (await git("rev-parse", changes.tree)).strip()

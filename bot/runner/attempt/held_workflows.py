@@ -1,0 +1,35 @@
+"""Ends an attempt whose work changes a workflow: it waits for an approval, or else for a push by hand."""
+
+from contextlib import suppress
+
+from bot.errors import Outage
+from bot.features.preflight.report import Problem
+from bot.features.preflight.rights import check_token_scopes
+from bot.features.runs.arguments import RunnerJob
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.git.push_errors import WorkflowsUnapproved
+from bot.runner.parts import RunnerParts
+from bot.runner.result import AttemptResult
+from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
+
+
+async def hold_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> AttemptResult:
+    if obstacle := await _find_obstacle_to_approval(parts, job, refusal.diff):
+        return AttemptResult(AgentAttemptEnding.WORKFLOW_FILES, f"{obstacle}, and {refusal}")
+    detail = "its change of a workflow is not pushed until a person has approved it with `ecos approve --workflows`"
+    return AttemptResult(AgentAttemptEnding.AWAITS_APPROVAL, detail, workflow_diff=refusal.diff)
+
+
+async def _find_obstacle_to_approval(parts: RunnerParts, job: RunnerJob, diff: str) -> str:
+    if not job.takes_workflows:
+        return "the bot is too old to ask for an approval"
+    # A diff is shown whole or not at all, so it is neither cut nor masked.
+    if len(diff) > MAX_EXACT_DIFF_CHARS:
+        return "the diff is too long for an approval"
+    if parts.gather_secrets(job).find_known_secret_values(diff):
+        return "the diff would show a secret"
+    with suppress(Outage):  # Then the push will tell.
+        findings = await check_token_scopes(parts.pulls.github.send)
+        if any(finding.problem is Problem.NO_WORKFLOW_SCOPE for finding in findings):
+            return "the token lacks the scope `workflow`"
+    return ""

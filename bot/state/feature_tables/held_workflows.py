@@ -1,0 +1,59 @@
+"""The table of finished work that is not pushed yet, since it changes a workflow. ``features/runs`` writes it."""
+
+from bot.frozen import dataclass
+from bot.record.clients import REMARK_REASONS
+from bot.state.feature_tables.repairs import list_repair_causes
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Instant, IssueId, ItemState, TextId
+
+
+@dataclass(frozen=True, slots=True)
+class WorkflowDiff:
+    """All that the work on one issue changes in workflows, with paths, modes and the ids of the blobs."""
+
+    text: TextId
+    digest: str
+
+
+@dataclass(frozen=True, slots=True)
+class HeldWorkflows:
+    """Work that a runner keeps until a person has approved its ``diff``."""
+
+    diff: WorkflowDiff
+    runner: str
+    issue_text: tuple[TextId, TextId | None]
+    """The title and the description that the work was done for."""
+    began: Instant
+    """When its attempt began."""
+    repaired_pull: IssueId | None = None
+    is_announced: bool = False
+    """Whether ecos has asked for the approval in a comment."""
+    approved_at: Instant | None = None
+
+
+HELD_WORKFLOWS = FeatureTable("held-workflows", IssueId, HeldWorkflows)
+
+
+def find_held_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
+    """Return the kept work of ``issue``, approved or not, unless something else has been asked for since."""
+    held = HELD_WORKFLOWS.of(state).get(issue)
+    if held is None or (snapshot := state.items.get(issue)) is None:
+        return None
+    if snapshot.state is not ItemState.OPEN or (snapshot.title, snapshot.body) != held.issue_text:
+        return None
+    if held.repaired_pull is None:
+        return held
+    causes = list_repair_causes(held.repaired_pull, state)
+    has_new_remark = any(cause.flaw.value in REMARK_REASONS and cause.at > held.began for cause in causes)
+    return held if causes and not has_new_remark else None
+
+
+def find_unapproved_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
+    held = find_held_workflows(issue, state)
+    return held if held and held.approved_at is None else None
+
+
+def find_approved_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
+    held = find_held_workflows(issue, state)
+    return held if held and held.approved_at is not None else None

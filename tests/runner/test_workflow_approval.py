@@ -1,0 +1,124 @@
+"""The runner pushes a change of workflows only as a person has approved it. The tests use real git."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.operations import ADD_AGENT
+from bot.features.claims.tools.arguments import AgentRow
+from bot.features.runs import arguments as runs
+from bot.features.runs.operations import APPROVE_WORKFLOWS, LIST, LIST_WORKFLOWS
+from bot.features.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
+from bot.lab.runs.lab import shop
+from bot.runner.git.check import PublishRules
+from bot.runner.git.push_errors import WorkflowsUnapproved
+from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS, digest_exact_diff
+from tests.end_to_end.process import ecos
+from tests.runner.git.origin import FakeGitOrigin, publish_workspace
+from tests.runner.joining_harness import plan_together
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+
+pytestmark = pytest.mark.anyio
+
+ISSUE = "shop/api#1"
+CI = ".github/workflows/ci.yml"
+AGENT = f"mkdir -p .github/workflows; echo 'on: push' >> {CI}"
+
+
+async def approve(machine):
+    [diff] = await machine.parts.bot.call(LIST_WORKFLOWS, ListWorkflowDiffs(ISSUE))
+    await machine.parts.bot.call(APPROVE_WORKFLOWS, ApproveWorkflowDiffs(ISSUE, diff.versions))
+
+
+def remove_scope(machine):
+    world = machine.lab.stage.world
+    world.store = replace(world.store, token_scopes=("repo",))
+
+
+async def test_approval_covers_only_the_shown_paths_modes_and_blobs(tmp_path):
+    origin = FakeGitOrigin(tmp_path)
+    approved = {CI: "on: fork\0\r#\n", ".gitattributes": "*.yml -diff\n"}
+    with pytest.raises(WorkflowsUnapproved) as refusal:
+        await publish_workspace(await origin.open_prepared_workspace(), approved)
+    assert " 100644\n" in refusal.value.diff
+    assert refusal.value.diff.endswith("-on: push\n+on: fork<U+0000><U+000D>#\n")
+
+    rules = PublishRules(approved_workflows=digest_exact_diff(refusal.value.diff))
+    work = await origin.open_prepared_workspace(rules=rules)
+    for files in ({CI: "on: fork\n"}, approved | {".github/workflows/new.yml": ""}):
+        with pytest.raises(WorkflowsUnapproved):
+            await publish_workspace(work, files)
+    assert origin.branches() == ["main"]
+
+    (work.path / ".github/workflows/new.yml").unlink()
+    await publish_workspace(work)
+    await publish_workspace(await origin.open_prepared_workspace(), {"repair.txt": "needs no approval"})
+    assert "repair.txt" in origin.files(work.branch)
+
+
+async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(machine):
+    assert await machine.run_once(AGENT, attempts=1) == ["awaits-approval"]
+    assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
+    await approve(machine)
+    assert await machine.run_once(AGENT, attempts=1) == ["pull-request"]
+    assert "started" not in [event.event for event in machine.events]
+    listing = await machine.parts.bot.call(LIST, runs.List())
+    assert (listing.runs[0].attempts, listing.profiles[0].attempts) == (1, 1)
+
+
+async def test_token_without_the_scope_leaves_the_push_to_a_person(machine):
+    remove_scope(machine)
+    result = await (await machine.claim_issue(AGENT)).run()
+    assert (result.ending, "push it yourself" in result.detail) == ("workflow-files", True)
+
+
+@pytest.mark.slow
+async def test_approved_push_that_github_refuses_is_left_to_a_person(machine):
+    await machine.run_once(AGENT)
+    await approve(machine)
+    remove_scope(machine)
+    assert await machine.run_once(AGENT) == ["workflow-files"]
+
+
+@pytest.mark.long
+async def test_diff_that_cannot_be_shown_whole_leaves_the_push_to_a_person(machine):
+    assert await machine.run_once(f"{AGENT}; seq {MAX_EXACT_DIFF_CHARS // 4} >> {CI}") == ["workflow-files"]
+
+
+@pytest.mark.long
+async def test_new_remark_on_a_waiting_repair_reaches_an_agent(machine):
+    machine.lab.person.merges = False
+    await machine.run_once("echo new > table.txt")
+    for words in ("Add CI.", "Add more."):
+        machine.lab.comment("shop/api#2", f"/ecos repair {words}")
+        assert await machine.run_once(AGENT) == ["awaits-approval"]
+        assert "started" in [event.event for event in machine.events]
+    await approve(machine)
+    assert await machine.run_once(AGENT) == ["pull-request"]
+
+
+@pytest.mark.long
+async def test_plan_of_a_runner_with_a_token_merges_after_one_approval_in_the_terminal(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY | {"merge": True})) as machine:
+        lab = machine.lab
+        lab.person.merges = False
+        await plan_together(machine, lab.open("api", "Add CI"), lab.open("web", "Add CI"))
+        plan = "shop/api#2"
+        agent = await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api", "shop/web")))
+        lab.profiles["ada"] = {"command": ["sh", "-c", f"sleep 4; {AGENT}"], "test": ["true"]}
+        async with lab.runner(agent="ada", ECOS_TOKEN=agent.token) as runner:
+            await lab.until(lambda: "```diff" in "".join(lab.comments(plan)))
+            assert "the same for 2 issues" in "".join(lab.comments(plan))
+            assert "approve --workflows" in (await ecos(lab.environment(), "brief"))[1]
+
+            approval = ("approve", "--workflows", plan)
+            assert (await ecos(lab.environment() | {"ECOS_TOKEN": agent.token}, *approval, "--yes"))[0]
+            code, printed, _ = await ecos(lab.environment(), *approval)
+            assert (bool(code), printed.count("+on: push"), lab.pulls()) == (True, 1, {})
+            assert (await ecos(lab.environment(), *approval, "--yes"))[0] == 0
+
+            await lab.until(lambda: [event["ending"] for event in runner.events].count("pull-request") == 2)
+            await lab.stage.rest()
+            code, *output = await ecos(lab.environment(), "merge", plan, "--yes")
+            assert code == 0, output
+        assert lab.files("api")[CI] == lab.files("web")[CI] == "on: push\n"
