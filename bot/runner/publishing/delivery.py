@@ -52,6 +52,7 @@ class WorkEvidence:
     review: ModelReview | None = None
     merged_onto: str = ""
     """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
+    diff_digest: str = ""
 
 
 def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> str:
@@ -190,6 +191,7 @@ def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitP
         comparison=evidence.comparison,
         uncovered_folders=evidence.uncovered_folders if evidence.earlier_tests else known.uncovered_folders,
         unpublished=known.unpublished or evidence.unpublished,
+        diff_digest=evidence.diff_digest,
     )
 
 
