@@ -13,6 +13,7 @@ import jsonschema_rs
 import pytest
 import yaml
 
+from bot.cli.client.ledger import open_ledger_view
 from bot.config.installation import find_installation
 from bot.config.policy import read_policy
 from bot.config.settings import read_settings
@@ -20,9 +21,17 @@ from bot.config.settings_file import merge_settings_file
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private_file
-from bot.vocabulary import IssueRef, RepoName, Visibility
+from bot.vocabulary import IssueId, IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
-from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, MockedGitHub, override_urls_containing
+from tests.cli.scan.hub import (
+    ANNA,
+    API,
+    BAD_GATEWAY,
+    LIB,
+    WEB,
+    MockedGitHub,
+    override_urls_containing,
+)
 from tests.config.harness import load_json_schema
 from tests.lab.sandbox.client import set_block_reason
 
@@ -55,6 +64,7 @@ def test_init_with_defaults_writes_safe_policy_that_the_server_loads(run: InProc
         ("octo",),
         masters=(IssueRef(API, 1),),
         propose_updates=False,
+        run_together=True,
         selection=RepositorySelection(),
         agent_rules=AgentRules("agent-ready", True, True, True, 3, True, True),
     )
@@ -239,6 +249,19 @@ def test_init_with_invalid_input_prints_error_and_writes_no_policy(
     assert (told.code, told.err.count("\n")) == (code, 1)
     assert words in told.err
     assert (FILE.exists(), SETTINGS.exists()) == (False, False)
+
+
+def test_init_names_a_failing_repository_and_leaves_it_to_the_bot(run: InProcessCli, hub: MockedGitHub) -> None:
+    hub.trouble = override_urls_containing("/repos/octo/web", BAD_GATEWAY)
+
+    told = run(*OCTO)
+    assert (told.code, "GitHub keeps answering 502 for octo/web" in told.out) == (0, True), told
+
+    with open_ledger_view({"ECOS_DATA_DIR": ".ecos"}) as ledger:
+        web = ledger.state.repos_by_name[WEB]
+        assert [*ledger.state.imports] == [web]
+        # The bot reads such a text again when the item appears.
+        assert any(IssueId(web, 1) in statement.missing_items for statement in ledger.state.statements.values())
 
 
 def test_init_succeeds_when_rerun_after_github_outage(run: InProcessCli, hub: MockedGitHub) -> None:
