@@ -10,6 +10,7 @@ from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE as ROUTE
 from bot.dashboard.web import Dashboard
 from bot.features.claims.barriers import find_runner_barrier
 from bot.features.drafts.table import OPEN_DRAFTS
+from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.vocabulary import Language
@@ -48,6 +49,19 @@ def test_pasted_plan_is_previewed_and_a_double_click_splits_it_once():
     assert "Show the balance" in anna.html(f"/drafts/{draft}")
 
 
+def test_box_lists_all_repositories_and_names_an_archived_one():
+    harness = AgentHarness()
+    vault = next(row.snapshot.name for row in harness.state.repositories.values() if row.snapshot.name.name == "Vault")
+    harness.act(acts.ArchiveRepository("anna", vault))
+    harness.settle()
+    anna = Visitor(harness, "anna")
+
+    page = anna.post(ROUTE, text="add a licence everywhere").text
+
+    assert f"Left out, as archived: {vault}" in page
+    assert anna.post(ROUTE, **preview(anna, text="add a licence everywhere")).headers["location"].startswith("/drafts/")
+
+
 @pytest.mark.guard
 def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown():
     harness = AgentHarness()
@@ -69,7 +83,7 @@ def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown
 def test_each_error_gives_the_typed_text_back():
     harness = AgentHarness(policy=replace(build_test_policy(), language=Language("fr")))
     anna = Visitor(harness, "anna")
-    text = "gérer </textarea> partout"
+    text = "gérer </textarea> proprement"
     errors = (
         (anna, {"text": text}, "De quels dépôts"),
         (anna, {"text": text, "repositories": "nulle-part"}, "aucun dépôt"),
@@ -123,7 +137,7 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
     assert "without planning" not in Visitor(harness, "anna", ritas).html("/")
     assert "Only the operator" in Visitor(harness, "anna", ritas).post(ROUTE, **form).text
     assert "need write rights" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
-    assert "only one repository" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
+    assert "Nobody plans" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
     for unseen in ({"text": "drop all in WAZAA"}, {"do": ""}, preview(anna, text=form["text"])):
         assert "Start the agent" in anna.post(ROUTE, **form | unseen).text
     assert "Propose issues" in anna.post(ROUTE, **form | {"do": "plan"}).text

@@ -5,7 +5,6 @@ from collections.abc import Collection, Iterator, Mapping
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.drafts.facts import DraftApproved
-from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.needs import list_drafts_being_approved
 from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
@@ -25,12 +24,14 @@ from bot.features.split.names import (
 )
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.split.repositories import list_chosen_repositories
+from bot.features.split.rights import fetch_write_rights
 from bot.features.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.features.split.verify import verify_proposal
+from bot.frozen import replace
 from bot.github import reader
 from bot.github.objects import GitHubRepository
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,
@@ -38,12 +39,10 @@ from bot.orchestrator.inputs.decision_needs import (
     GatherSources,
     ask_github,
 )
-from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
-from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -56,7 +55,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.visibility import may_readers_know
 from bot.text.markdown.blocks import find_line_number
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
+from bot.vocabulary import DraftId, IssueId, RepoId, TextId, UserId
 
 MAX_REPORTED_MISTAKES = 20
 """The maximum number of mistakes that one reply lists."""
@@ -109,7 +108,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     mistakes += (
         SplitMistake(part.entry, "forbidden", repo=part.repo if part.is_in_batch else None)
         for part in proposal.parts
-        if part.repo not in proposal.writable
+        if part.repo not in proposal.writable and not part.is_left_out
     )
     forbidden_dependencies = (
         dependency for dependency in proposal.dependencies if dependency.link.source.repo not in proposal.writable
@@ -176,7 +175,9 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             repos |= {item.repo for part in parts for item in part.holds_up}
             run_options = read_run_options(draft.item, asked.state)
             repos.update(run_options.repos)
-            by, writable = await fetch_writable_repos(sorted(repos), asked, asking)
+            only_in_batches = {part.repo for part in parts} - {part.repo for part in parts if not part.is_in_batch}
+            rights = await fetch_write_rights(sorted(repos), asked, asking, dispensable=only_in_batches)
+            parts = tuple(replace(part, is_left_out=part.repo in rights.failing) for part in parts)
             mistakes += await _check_issues_enabled(parts, asked, asking)
             reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
             details.append(
@@ -185,8 +186,8 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                     body=draft.body,
                     parts=parts,
                     mistakes=reported_mistakes,
-                    by=by,
-                    writable=writable,
+                    by=rights.by,
+                    writable=rights.writable,
                     dependencies=dependencies,
                     run_options=run_options,
                 )
@@ -362,30 +363,6 @@ async def _check_issues_enabled(
         if repository is not None and repository.has_issues is False:
             turned_off.add(repo)
     return tuple(SplitMistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
-
-
-async def fetch_writable_repos(
-    repos: list[RepoId], asked: GatherRequest, asking: GatherSources
-) -> tuple[UserId, tuple[RepoId, ...]]:
-    """Return the id of whoever approves or gives a command, and those of ``repos`` in which they may write."""
-    inbound = asked.inbound
-    source = get_inbound_source(asked.inbound)
-    sender = source.sender if source else DASHBOARD_OPERATOR
-    approver = inbound.by if isinstance(inbound, DraftJudged | DashboardCommandSubmitted) else sender
-    if approver == DASHBOARD_OPERATOR:
-        return OPERATOR, tuple(repos)
-    repositories = (asked.state.repositories[repo] for repo in repos)
-    calls = {
-        repository.snapshot.id: reader.build_permission_call(
-            repository.installation, repository.snapshot.name, approver.login
-        )
-        for repository in repositories
-        if repository.installation is not None
-    }
-    outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
-    rights = (reader.read_permission(outcome, approver.id, or_unknown=True) for outcome in outcomes)
-    pairs = zip(calls, rights, strict=True)
-    return approver.id, tuple(repo for repo, right in pairs if right.is_at_least(Permission.WRITE))
 
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_read_approved_splits)

@@ -46,6 +46,8 @@ class SplitPart:
     script: str = ""
     hides_plan: bool = False
     """Whether it was approved for readers who may not know of the plan."""
+    is_left_out: bool = False
+    """Whether it is not filed, since GitHub kept failing to tell the approver's rights in its repository."""
 
     @property
     def entry(self) -> str:

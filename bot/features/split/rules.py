@@ -60,7 +60,9 @@ def list_split_actions(inbound: Inbound, before: Situation, changes: DecisionCha
         if split is None:
             continue
         if old_split is None or old_split.draft != split.draft:
-            yield from (FilePart(plan, split.draft, part.key, part.repo) for part in split.parts)
+            yield from (
+                FilePart(plan, split.draft, part.key, part.repo) for part in split.parts if not part.is_left_out
+            )
         elif split.undone and not old_split.undone:
             for part in reversed(split.parts):
                 yield ClosePart(plan, split.draft, part.key, part.repo)

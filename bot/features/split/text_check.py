@@ -2,10 +2,12 @@
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 
 from bot.crews.brief import Brief
 from bot.features.split.flaws import ProposalFlaw
 from bot.features.split.names import get_mention_grammar, resolve_mention, resolve_repository_name
+from bot.features.split.repositories import find_named_repositories
 from bot.features.split.wording import contains_whole_words, find_downloaded_urls, find_urls, read_rendered_markdown
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
@@ -96,6 +98,7 @@ class TextChecker:
     def _has_hidden_name(self, text: str, destinations: Sequence[Audience]) -> bool:
         """Return whether ``text`` names a repository that the readers of the plan or of an issue may not know of."""
         folded = text.casefold()
+        resolve = partial(resolve_repository_name, audience=self._audience)
         for repo, repository in self._state.repositories.items():
             if repository.snapshot.name.name.casefold() not in folded:
                 continue
@@ -103,6 +106,8 @@ class TextChecker:
             do_all_know_plan = all(readers.can_name_repo(self._brief.target.repo) for readers in unaware)
             known_text = self._quotable_text if do_all_know_plan else ""
             if unaware and self._reveals_hidden_repo(text, repository.snapshot, known_text):
+                return True
+            if not do_all_know_plan and repo in find_named_repositories(text, resolve):
                 return True
         return False
 

@@ -168,7 +168,7 @@ class _ProposalVerifier:
             outside = (repo for repo in repos if not may_readers_know(self._state, self._brief.target.repo, repo))
             is_hidden = any(
                 not may_readers_know(self._state, needed, repo)
-                for repo in outside
+                for repo in self._destinations.intersection(outside)
                 for needed in select_awaited_repos(repo, repos, self._repos_by_key[name])
             )
             return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM) if is_hidden else None

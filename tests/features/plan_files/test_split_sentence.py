@@ -1,6 +1,7 @@
 """`ecos split SENTENCE`: what is a sentence, which repositories it means, and what is written."""
 
 import io
+import re
 import subprocess
 
 import pytest
@@ -101,18 +102,18 @@ def test_title_of_a_sentence_has_no_secret_and_no_mention():
 
 
 @pytest.mark.slow
-async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, capfd):
+async def test_sentence_becomes_one_entry_and_is_not_written_twice(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as bench:
         code, said = await bench.split(SENTENCE)
         assert (code, "--yes" in said, bench.list_own_issues()) == (1, True, [])
         assert "Repositories: shop/web, shop/api" in said
-        assert "one issue, which changes only shop/web" in said
+        assert "each repository gets an issue with your text" in said
 
         get_dashboard_address_path(tmp_path / "data").write_text("http://127.0.0.1:81/?key=secret")
         code, said = await bench.split(SENTENCE, "--yes")
         assert (code, "N1" in said, "N2" in said) == (0, True, False), said
         assert ("http://127.0.0.1:81/drafts/" in said, "secret" in said) == (True, False)
-        assert "Nothing is proposed for api" in said
+        assert "N1 stands for 2 issues" in said
         (master,) = bench.list_own_issues()
         assert master.title == SENTENCE
         assert read_given_names(master.body) == ["shop/web", "shop/api"]
@@ -123,8 +124,8 @@ async def test_sentence_becomes_one_issue_and_is_not_written_twice(tmp_path, cap
         assert (bench.store.issues, bench.store.comments) == before
 
         await bench.act(acts.Comment, 1, "/ecos approve", repo=WEB)
-        _, part = bench.list_own_issues()
-        assert SENTENCE in part.body
+        _, *parts = bench.list_own_issues()
+        assert [SENTENCE in part.body for part in parts] == [True, True]
 
         await bench.act(acts.CloseIssue, 1, repo=WEB)
         _, said = await bench.split(SENTENCE, "--yes")
@@ -144,7 +145,30 @@ async def test_sentence_never_makes_a_private_name_public(tmp_path, capfd):
         assert "your text will become public" in said
         _, said = await bench.split(SENTENCE, "--yes")
         assert "shop/api#1 is the master issue" in said
-        assert "No issue can be filed in shop/web" in said
+        assert "It has a name that may not be shown" in said
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+async def test_choice_in_a_public_thread_tells_nothing_of_private_repositories(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd, shop("vault", "web", "web-old", policy={"trust": []})) as bench:
+        for repo in (WEB, RepoName(OWNER, "web-old")):
+            await bench.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=repo)
+        await bench.act(acts.OpenIssue, "Licence", "Add a licence to the code.", repo=WEB)
+
+        async def ask(choice):
+            await bench.act(acts.Comment, 1, f"/ecos split --repository {choice}", repo=WEB)
+            texts = (bench.store.comments[key].body for key in sorted(bench.store.comments))
+            return re.sub("<!--.*?-->", "", [text for text in texts if "ecos:links" not in text][-1])
+
+        refusal = await ask("vau*")
+        assert "write the plan in a private repository" in refusal
+        assert await ask("nothing*") == await ask("vault") == refusal
+        proposal = await ask("w*, `*-old`, all")
+        assert "This is for web, web-old. This issue is public" in proposal
+        assert "vault" not in proposal
+        _, said = await bench.split("web#1", "--repository", "all except web-old")
+        assert "This is for web. " in said
 
 
 @long
@@ -252,9 +276,9 @@ async def test_no_plan_shows_the_preflight_and_files_one_issue_for_one_repositor
     async with open_shop(tmp_path, capfd) as bench:
         bench.environment["HOME"] = str(tmp_path)
         for arguments, words in (
-            ((SENTENCE, "--yes"), "this is for shop/web, shop/api"),
-            (("api#1", "--yes"), "ecos run ITEM"),
-            ((fix, "quickly", "--yes"), "all in quotes"),
+            ((SENTENCE,), "Nobody plans"),
+            ((fix, "--script", "./fix.sh", "--yes"), "not a path"),
+            ((fix, "quickly", "--yes"), "ecos run ITEM"),
             ((fix, "--agent", "none", "--yes"), "chooses who plans"),
             ((fix,), "No agent is running"),
         ):

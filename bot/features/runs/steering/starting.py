@@ -9,7 +9,7 @@ from bot.features.runs.limits import is_base_failing
 from bot.features.runs.requests import RunRequested
 from bot.features.runs.steering.commands import RunCommand, list_targets_of_person
 from bot.features.runs.steering.refusals import RefusalReason, RunChoiceRefused, SteeringRefused
-from bot.features.split.approval import fetch_writable_repos
+from bot.features.split.rights import fetch_write_rights
 from bot.features.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.split.texts import SplitMistake
 from bot.frozen import replace
@@ -92,7 +92,7 @@ async def _gather_starts(asked: GatherRequest, asking: GatherSources) -> Gathere
     for item in await list_targets_of_person(RunCommand, asked, asking):
         start = list_start(item, asked.state)
         if start.run_options:
-            _, writable = await fetch_writable_repos([*start.run_options.repos], asked, asking)
+            writable = (await fetch_write_rights([*start.run_options.repos], asked, asking)).writable
             start = replace(start, writable=writable)
         asked.wanted.update(map(make_item_key, start.issues))
         starts.append(start)

@@ -17,7 +17,7 @@ from bot.frozen import replace
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
-from bot.state.feature_tables.batches import is_being_closed_unchanged
+from bot.state.feature_tables.batches import BATCH_ISSUES, is_being_closed_unchanged
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
 from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
@@ -105,6 +105,8 @@ class TurnFinder:
         if is_left_behind(issue, self._state):
             return False
         turn = self._find_own_turn(issue)
+        if turn.cause is TurnCause.QUESTION and issue in BATCH_ISSUES.of(self._state):
+            return False  # The other repositories do not wait for its answer.
         if turn.cause in (TurnCause.QUESTION, TurnCause.WORKFLOWS):
             return True
         # A merge may wait for the review of the other pull requests.

@@ -1,0 +1,240 @@
+"""One entry of a proposal gives an issue in each repository, which a script or an agent does."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal
+from bot.features.claims.tools.arguments import Ask
+from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.merging.arguments import ListMerge
+from bot.features.preflight.write_limit import check_write_limit
+from bot.features.runs import arguments as runs
+from bot.features.runs.turn import TurnCause
+from bot.features.split.comment import parse_proposal
+from bot.features.split.editing import write_fields
+from bot.features.split.facts import SplitPart, list_awaited_parts
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.record.clients import AgentAttemptEnding
+from bot.record.draft import DraftAuthorKind
+from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.vocabulary import Language, RepoName
+from tests.dashboard.visitor import Visitor
+from tests.features.awareness.needs_harness import find_turn, read_needs, view
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.merging.many_harness import build_wide_store
+from tests.features.runs.joint_harness import JointHarness, get_short_item_name
+from tests.features.runs.run_harness import PROFILE
+from tests.features.split.split_harness import FIRST, start_with_crew_answer
+
+pytestmark = pytest.mark.slow
+
+
+class BatchHarness(JointHarness):
+    """A private plan has a proposal for ``count`` public repositories."""
+
+    def __init__(self, count=5, *, is_script=True, text="Add a security policy", **more):
+        super().__init__(store=build_wide_store(f"shop-{number}" for number in range(count)), needs_label=True, **more)
+        self.is_script = is_script
+        self.plan = self.create_issue("anna", "Vault", "Security policy", text)
+        self.proposal = self.tell(
+            f"/ecos split --repository shop-* {f'--script {PROFILE}' if is_script else '--no-plan'}"
+        )
+
+    def tell(self, text, where=None):
+        self.settle()
+        self.comment("anna", where or self.plan, text)
+        self.settle()
+        return self.read_last_reply()
+
+    def read_last_reply(self):
+        replies = [text for text in self.list_reply_texts(self.plan) if "waits for the script" not in text]
+        return replies[-1].replace("\\", "")
+
+    def approve(self):
+        return self.tell("/ecos approve --together")
+
+    def build_next_request(self, slot=1, **more):
+        return super().build_next_request(slot, **{"plan": None, "is_script": self.is_script} | more)
+
+    def fail(self, path):
+        self.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "*", path, times=10**6),))
+
+    def list_filed(self):
+        return sorted(map(self.format_issue_name, BATCH_ISSUES.of(self.state)))
+
+
+@pytest.mark.guard
+def test_script_and_agent_take_only_their_own_issues():
+    harness = BatchHarness(1)
+    harness.approve()
+    harness.tell("/ecos run")
+    harness.ask(runs.Enroll("other"))
+    for profile, is_script in (("other", False), ("other", True), (PROFILE, False)):
+        assert harness.ask(runs.Next(profile, "desk", can_join=True, is_script=is_script)).job is None
+    assert find_turn(harness, "shop-0#1").cause is TurnCause.NO_SCRIPT
+    harness.tell("/ecos run", harness.issue)
+
+    job = harness.job()
+
+    assert (job.item, harness.next(2).job) == ("gerivdb/shop-0#1", None)
+    assert harness.end(job, AgentAttemptEnding.CRASHED).asked
+    harness.act(acts.AddLabel("anna", RepoName("gerivdb", "shop-0"), 1, "agent-ready"))
+    harness.tell("Do it by hand.", "shop-0#1")
+    assert harness.next().job is None
+    assert harness.ask(runs.Next("other", "desk", plan=harness.plan, can_join=True)).job
+
+
+@pytest.mark.guard
+def test_public_issue_hides_its_private_plan_and_merges_with_it():
+    harness = BatchHarness(2)
+    assert "will be shown in `gerivdb/shop-0`, `gerivdb/shop-1`" in harness.proposal
+    harness.approve()
+    jobs = []
+    for _ in range(2):
+        jobs.append(harness.job())
+        harness.join(jobs[-1])
+    harness.tell("/ecos why", "shop-0#1")
+    harness.tell("/ecos status", "shop-0#1")
+
+    comments = [
+        comment.body for item in ("shop-0#1", *harness.pulls.values()) for comment in harness.list_own_comments(item)
+    ]
+    assert "vault" not in repr((jobs, comments)).lower()
+    assert harness.get_body("shop-0#1").rpartition("<!--")[0].strip() == "Add a security policy\n\n---\nFiled by ecos."
+    assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("text", ["Copy gerivdb/Vault", "Use the same policy as in vault"])
+def test_private_name_is_not_filed_in_a_public_repository(text):
+    harness = BatchHarness(2, text=text)
+
+    assert "Edit this before you approve" in harness.proposal
+    assert "may not be shown" in harness.approve()
+    assert not harness.list_filed()
+
+
+@pytest.mark.guard
+def test_public_repository_of_which_the_proposal_did_not_warn_is_refused():
+    harness = BatchHarness(2)
+    [proposal] = (comment for comment in harness.list_own_comments(harness.plan) if "repository: " in comment.body)
+    harness.edit_comment("anna", proposal.id, proposal.body.replace("repository: ", "repository: WAZAA, "))
+
+    assert "N1, `WAZAA`: Its repository" in harness.approve()
+
+
+@pytest.mark.parametrize("is_script", [True, False])
+def test_first_goes_alone_and_one_without_change_leaves_its_place(is_script):
+    harness = BatchHarness(is_script=is_script)
+    harness.approve()
+    answers = harness.ask_at_once(*map(harness.build_next_request, (1, 2, 3)))
+    [first] = (answer.job for answer in answers if answer.job)
+    assert find_turn(harness, "shop-4#1").cause is TurnCause.FIRST_AHEAD
+    issue = get_short_item_name(first)
+
+    assert harness.call(PROFILE, Ask(first.item, "Already done: it is there.", first.token))["ok"]
+    assert harness.get_item_id(issue) not in {entry.item for entry in read_needs(harness)}
+    harness.end(first, AgentAttemptEnding.ASKED)
+    harness.settle()
+
+    assert (harness.standing(issue), harness.list_own_comments(issue)) == ("done", [])
+    second = harness.job()
+    assert harness.next(2).job is None
+    harness.join(second)
+    assert all(harness.next(slot).job for slot in (1, 2, 3))
+
+
+@pytest.mark.guard
+def test_rest_waits_after_three_alike_failures_until_an_answer():
+    harness = BatchHarness(6)
+    harness.approve()
+    for ending in ("crashed", "tests-failed", "crashed", "crashed"):
+        harness.end(harness.job(), AgentAttemptEnding(ending))
+
+    assert "failed in three repositories" in harness.next().message
+    assert find_turn(harness, "shop-5#1").cause is TurnCause.FAILED_ALIKE
+    harness.tell("It is fixed.", "shop-0#1")
+    harness.join(harness.job())
+    assert all(harness.next(slot).job for slot in (1, 2))
+
+
+@pytest.mark.parametrize("path", [pytest.param("collaborators", marks=pytest.mark.guard), "issues"])
+def test_failing_repository_is_named_and_can_be_split_again(path):
+    harness = BatchHarness(3)
+    harness.fail(f"/repos/gerivdb/shop-0/{path}")
+    harness.approve()
+    harness.wait(3 * MINUTE)
+
+    assert harness.list_filed() == ["shop-1#1", "shop-2#1"]
+    assert "**not filed** in shop-0" in harness.read_last_reply()
+    harness.world.faults = FaultPlan()
+    assert "repository: shop-0\n" in harness.tell("/ecos split --repository shop-* --no-plan")
+    assert "N1 is filed as" in harness.approve()
+
+
+@pytest.mark.long
+def test_batch_is_reviewed_without_a_failed_script_and_a_repository_that_keeps_failing():
+    harness = BatchHarness(3)
+    harness.approve()
+    pull = harness.join(harness.job())
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
+    for _ in range(3):
+        harness.wait(10 * MINUTE)
+        harness.end(harness.job(), AgentAttemptEnding.CLONE_FAILED)
+
+    assert (harness.get_item_id(pull),) in [entry.pulls for entry in read_needs(harness)]
+
+
+def test_dashboard_gives_a_sentence_for_several_repositories_to_a_script():
+    harness = AgentHarness()
+    anna = Visitor(harness, "anna")
+    form = {"text": "ask @bob for a <b> tag", "repositories": "WAZAA, FLUENCE", "no_plan": "yes", "do": "start"}
+    shown = re.search(r'name="shown" value="(\w+)"', anna.post("/actions/new-plan", **form).text)[1]
+    page = anna.post("/actions/new-plan", **form, shown=shown).headers["location"]
+    harness.settle()
+
+    html = anna.html(page)
+
+    assert 'name="N1.script"' in html
+    assert "Edit this before you approve" not in html
+    text = view(harness).words(OPEN_DRAFTS.of(harness.state)[page.rpartition("/")[2]].body)
+    [entry] = parse_proposal(write_fields(text, {"N1.script": "tag"}, Language.FRENCH)).issues
+    assert (entry.repository, entry.script) == ("WAZAA, FLUENCE", "tag")
+
+
+def test_planners_entry_for_two_repositories_waits_for_the_library():
+    users = replace(FIRST, key="N2", repository="WAZAA, ECOYSTEM", title="Use the new rates", needs=("N1",), lines=())
+    harness = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST, users), ())))
+
+    harness.tell("/ecos approve")
+
+    work = view(harness).work
+    assert [len(work.find_blockers(issue)) for issue in BATCH_ISSUES.of(harness.state)] == [1, 1]
+
+
+@pytest.mark.long
+def test_two_hundred_issues_are_filed_with_one_write_each():
+    harness = BatchHarness(200)
+    before = len([*harness.iter_app_writes()])
+    harness.approve()
+    harness.wait(10 * MINUTE)
+
+    assert len(harness.list_filed()) == 200
+    assert "shop-199#1" in harness.read_last_reply()
+    assert len([*harness.iter_app_writes()]) - before < 230
+
+
+def test_issue_of_a_batch_waits_for_its_own_repository_or_else_for_all():
+    first = [SplitPart("N1.1", 1), SplitPart("N1.2", 2)]
+    later = [SplitPart(key, repo, after=("N1",)) for key, repo in (("N2.1", 2), ("N2.2", 3), ("N3", 1))]
+
+    assert [[*list_awaited_parts(part, first + later)] for part in later] == [first[1:], first, first]
+
+
+@pytest.mark.parametrize(("issues", "minutes"), [(0, []), (22, []), (200, ["60"])])
+def test_approval_says_how_long_the_limit_on_writes_holds_a_plan_back(issues, minutes):
+    assert [finding.detail for finding in check_write_limit(issues)] == minutes

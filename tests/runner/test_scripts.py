@@ -1,0 +1,70 @@
+"""A profile with ``script: true`` runs once for each issue, on clean files."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import Misconfigured
+from bot.features.runs.arguments import Next
+from bot.lab.runs.lab import PROFILE, shop
+from bot.runner.agents.profiles import load_profile, require_script
+from bot.runner.jobs.offers import offer_profile
+from bot.runner.slots import AgentRunner
+from tests.runner.machine import open_machine
+
+
+def load_script(folder, agent=None, **script):
+    file = folder / "profiles.yml"
+    profiles = {"kilo": {"test": ["check"], **(agent or {})}, "fix": {"command": ["fix"], "script": True, **script}}
+    file.write_text(json.dumps(profiles), "utf-8")
+    return require_script(load_profile("fix", file, {"ECOS_AGENT": "kilo", "ECOS_REVIEWER": "kilo"}))
+
+
+@pytest.mark.parametrize(
+    ("keys", "error"),
+    [
+        ({"reviewer": "kilo"}, "a script has no reviewer"),
+        ({"agent": {"fallback": "fix"}}, "fix is a script"),
+        ({"script": False}, "is no script"),
+    ],
+)
+def test_script_and_agent_do_not_take_each_others_place(tmp_path, keys, error):
+    with pytest.raises(Misconfigured, match=error):
+        load_script(tmp_path, **keys)
+
+
+def test_script_gets_the_agents_tests_unless_they_would_leave_their_wrapper(tmp_path):
+    script = load_script(tmp_path)
+
+    assert script.test_commands_for("shop/api")
+    assert (script.reviewer_profile, "planning" in offer_profile(script).kinds) == (None, False)
+    assert not load_script(tmp_path, {"wrapper": ["box"]}).test_commands_for("shop/api")
+
+
+@pytest.mark.anyio
+@pytest.mark.slow
+@pytest.mark.guard
+async def test_failed_script_pushes_nothing_and_runs_again_only_after_an_answer_on_clean_files(tmp_path):
+    async with open_machine(tmp_path, shop("api")) as machine:
+        lab = machine.lab
+        plan = lab.open("api", "Add a policy")
+        for command in (f"/ecos split --script {PROFILE}", "/ecos approve"):
+            lab.skip(2_000)
+            lab.comment(plan, command)
+            await lab.stage.rest()
+
+        async def run_script(script):
+            events = []
+            machine.configure(script=True, command=("sh", "-c", script))
+            parts = replace(machine.parts, report=events.append)
+            await AgentRunner(parts, Next(PROFILE, "laptop", is_script=True), once=True).run()
+            await lab.stage.rest()
+            return [event.ending for event in events if event.ending]
+
+        assert await run_script("echo half > policy.txt; exit 1") == ["crashed"]
+        lab.skip(2_000)
+        lab.comment("shop/api#2", "Try again.")
+        await lab.stage.rest()
+        assert await run_script("test ! -e policy.txt") == ["asked"]
+        assert (lab.is_closed("shop/api#2"), lab.pulls()) == (True, {})
