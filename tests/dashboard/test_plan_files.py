@@ -78,7 +78,7 @@ def test_new_installation_can_split_a_plan_file_from_the_home_page():
 @pytest.mark.parametrize("polls", [False, True])
 def test_plan_file_scan_costs_one_request_per_push_and_none_per_restart(polls):
     harness = start_polling() if polls else AgentHarness()
-    assert count_trees(harness) == 0, "no dashboard, no requests"
+    assert count_trees(harness) == 0
     writes = sum(request.effect is not None for request in list_requests(harness))
     limits = replace(harness.course.limits, finds_plan_files=True)
     harness.course = replace(harness.course, limits=limits)

@@ -58,13 +58,13 @@ def test_merge_group_event_takes_pull_request_number_from_queue_branch_name(acti
     assert (found.commit, found.base, found.present) == (HEAD, BASE, present)
 
 
-def test_push_is_ignored_unless_it_changes_config_files_on_default_branch() -> None:
+def test_push_to_the_default_branch_is_logged_with_its_config_files() -> None:
     found = translate_to_inbound("push", push())
 
     assert isinstance(found, CommitsPushed)
     assert found.files == (".github/ecos.yml",)
     assert isinstance(translate_webhook("push", push(ref="refs/heads/topic")), IgnoredDelivery)
-    assert isinstance(translate_webhook("push", push(commits=[{"added": ["README.md"]}])), IgnoredDelivery)
+    assert translate_to_inbound("push", push(commits=[{"added": ["README.md"]}])).files == ()
 
 
 def test_force_push_is_treated_as_changing_all_config_files() -> None:

@@ -80,6 +80,8 @@ class PlanFinder(FeatureWorker):
                 await self._wake.wait(Instant(context.now + HOUR) if context.limits.has_webhooks else None)
 
     async def _wait_for_pass(self) -> None:
+        if self._context.fence is None:  # This replica leads no more.
+            return
         waiter = WakeSignal(self._context.scheduler)
         self._waiters.append(waiter)
         self._wake.set()

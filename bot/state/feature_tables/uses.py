@@ -65,11 +65,6 @@ def list_uses(state: State) -> list[Use]:
     return [use for use in served if not _is_of_namesake(state, use)]
 
 
-def list_direct_uses(state: State, library: RepoId) -> list[Use]:
-    """List the uses of ``library``. A user has one for each of its projects and each package."""
-    return [use for use in list_uses(state) if use.library == library]
-
-
 def find_users(state: State, libraries: Iterable[RepoId], among: Container[RepoId] | None = None) -> list[RepoId]:
     """Return the other repositories that use one of ``libraries`` at any depth, the nearest first.
 

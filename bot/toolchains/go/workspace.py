@@ -33,3 +33,8 @@ def map_offered_modules(files: ProjectFiles) -> dict[str, str]:
         if re.search(rf"/{re.escape(folder)}(?:/v\d+)?$", module):
             folders.setdefault(module, folder)
     return folders
+
+
+def is_module_of(module: str, repository: str) -> bool:
+    """Return whether the name of ``module`` is the address of ``repository`` on github.com, or lies below it."""
+    return f"{module}/".lower().startswith(f"github.com/{repository}/".lower())

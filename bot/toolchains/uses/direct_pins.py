@@ -6,6 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cache
 
+from bot.toolchains.go.row import Go
+from bot.toolchains.go.workspace import MANIFEST, is_module_of, read_file
 from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.node.npm import Npm
 from bot.toolchains.project_folders import enter_folder, is_project_folder, list_project_folders
@@ -23,6 +25,9 @@ _INDIRECT_PATTERN = re.compile(
     re.MULTILINE | re.VERBOSE,
 )
 """Matches a requirement that Go or a compiler of Python's requirements has written only for other packages."""
+_ARCHIVE_PATTERN = re.compile(
+    r"(?P<address>https://github\.com/[\w.-]+/[\w.-]+)/archive/(?:refs/\w+/)?(?P<ref>[\w./-]+)\.(?:zip|tar\.gz)"
+)
 _PYTHON_LOCKS = ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock")
 _NODE_LOCKS = ("pnpm-lock.yaml", "npm-shrinkwrap.json", "package-lock.json", "yarn.lock", "bun.lock", "bun.lockb")
 _LOCKS_BY_TOOLCHAIN = {
@@ -77,14 +82,32 @@ def find_direct_pins(files: ProjectFiles, library: Library) -> list[DirectPin]:
 
 def _iter_declared_pins(files: ProjectFiles, library: Library) -> Iterator[tuple[str, Pin]]:
     """Yield each pin that people wrote into a manifest, with the folder of its project."""
-    texts = {path: _INDIRECT_PATTERN.sub("", text) for path, text in files.texts.items() if not is_lock_file(path)}
+    texts = {path: _simplify_manifest(path, text) for path, text in files.texts.items() if not is_lock_file(path)}
     written = replace(files, names={path.partition("/")[0] for path in texts}, texts=texts, paths=texts.keys())
     for folder in dict.fromkeys(("", *list_project_folders(written, is_manifest))):
         project = enter_folder(written, folder)
         # Poetry's table may give a source to a plain requirement. Yarn and Bun have the manifests of npm.
-        pins = (*find_poetry_pins(project, library), *find_pins(project, library), *Npm().find_pins(project, library))
+        pins = (
+            *find_poetry_pins(project, library),
+            *find_pins(project, library),
+            *Npm().find_pins(project, library),
+            *_iter_modules_by_address(project, library),
+        )
         for pin in {pin.package: pin for pin in reversed(pins)}.values():
             yield folder, pin
+
+
+def _iter_modules_by_address(files: ProjectFiles, library: Library) -> Iterator[Pin]:
+    """Yield the pins of Go modules at the library's address, even if its default branch has a later major version."""
+    for module in read_file(files, MANIFEST).versions:
+        if is_module_of(module, library.repository):
+            yield from Go().find_pins(files, replace(library, files=ProjectFiles(texts={MANIFEST: f"module {module}"})))
+
+
+def _simplify_manifest(path: str, text: str) -> str:
+    """Drop indirect requirements. Spell GitHub's archives as git addresses: the rows skip what they cannot move."""
+    separator = "#" if path.endswith(".json") else "@"
+    return _ARCHIVE_PATTERN.sub(rf"git+\g<address>{separator}\g<ref>", _INDIRECT_PATTERN.sub("", text))
 
 
 def _find_lock_file(files: ProjectFiles, folder: str, pin: Pin) -> str:

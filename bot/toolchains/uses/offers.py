@@ -1,7 +1,7 @@
 """Lists the packages that others can get from a repository by their name alone."""
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 
 from bot.toolchains.cargo.workspace import map_crates
 from bot.toolchains.go.workspace import map_offered_modules
@@ -17,15 +17,13 @@ from bot.toolchains.unchecked import get_text
 _NAME_PATTERN = re.compile(r"@?[A-Za-z0-9][\w./~-]{0,200}", re.ASCII)
 
 
-def map_offered_packages(files: ProjectFiles, repository_names: Collection[str], *, is_fork: bool) -> dict[str, str]:
+def map_offered_packages(files: ProjectFiles, *, is_fork: bool) -> dict[str, str]:
     """Return the version of each package by its name. The version is empty unless a manifest states it."""
-    # A registry has the original of a fork.
-    versions = {} if is_fork else dict(_iter_registry_packages(files))
-    addresses = tuple(f"github.com/{name}/".lower() for name in repository_names)
-    for module in map_offered_modules(files):
-        has_own_domain = not (is_fork or module.startswith("github.com/"))
-        if has_own_domain or f"{module}/".lower().startswith(addresses):
-            versions[module] = ""
+    if is_fork:  # Its names lead to the original.
+        return {}
+    # A module on github.com is asked for by its address.
+    modules = (module for module in map_offered_modules(files) if not module.startswith("github.com/"))
+    versions = dict(_iter_registry_packages(files)) | dict.fromkeys(modules, "")
     return {
         name: version if re.fullmatch(VERSION_PATTERN, version) and not version.startswith("0.0.0") else ""
         for name, version in versions.items()

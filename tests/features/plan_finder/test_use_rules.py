@@ -31,7 +31,7 @@ def build_repository(number, name, texts, *, is_fork=False):
     fetched = {path: text for path, text in texts.items() if text is not None}
     submodules = {"lib": COMMIT} if ".gitmodules" in texts else {}
     files = ProjectFiles(names=texts.keys(), texts=fetched, submodules=submodules, paths=texts.keys())
-    packages = map_offered_packages(files, [name], is_fork=is_fork)
+    packages = map_offered_packages(files, is_fork=is_fork)
     return Candidate(RepoId(number), (name,), tuple(packages), "main"), files
 
 
@@ -57,6 +57,8 @@ def find_uses(texts, *libraries):
         ({"package.json": "{}", "yarn.lock": None, "ui/package.json": build_package("acme/lib")}, "", True),
         ({"package.json": build_package("acme/lib", packageManager="yarn@4"), "yarn.lock": None}, "", False),
         ({"Cargo.toml": f'[dependencies]\ngears.git = "{URL}"'}, "", True),
+        ({"requirements.txt": f"{URL}/archive/{COMMIT}.zip"}, COMMIT, False),
+        ({"go.mod": "require github.com/acme/lib/v2 v2.0.0"}, "2.0.0", False),
         ({"tools/go.mod": GO_USER}, "1.1.0", False),
         ({".gitmodules": '[submodule "lib"]\npath = lib\nurl = ../lib.git'}, COMMIT, False),
     ],

@@ -24,7 +24,7 @@ from bot.toolchains.toolchain import Library, ProjectFiles
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 READ_INTERVAL = Duration(15 * 60_000)
-"""The longest time between two reads. Polling reports each push, but of webhooks the log keeps only some."""
+"""The longest time between two reads. Polling reports each push, but a webhook may be lost."""
 
 
 class OldPinWatcher(FeatureWorker):

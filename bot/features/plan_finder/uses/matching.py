@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from bot.frozen import dataclass
 from bot.state.feature_tables.uses import Use
+from bot.toolchains.go.workspace import is_module_of
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.toolchains.uses.direct_pins import DirectPin, find_direct_pins
 from bot.toolchains.uses.words import hash_words
@@ -79,7 +80,7 @@ def _has_address(pin: Pin, repository: str, files: ProjectFiles) -> bool:
     if pin.toolchain != "go":
         return pin.kind is PinKind.COMMIT
     replacement = re.compile(rf"=>\s*[\w.-]+/{re.escape(repository)}[/\s]", re.IGNORECASE)
-    return any(map(replacement.search, files.texts.values()))
+    return is_module_of(pin.package, repository) or any(map(replacement.search, files.texts.values()))
 
 
 def _is_named_after(library: Candidate, package: str) -> bool:

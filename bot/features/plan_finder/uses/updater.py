@@ -86,10 +86,10 @@ class UseUpdater:
         )
         if summary.files_digest != stored.files_digest:
             files = await self._cache.fetch_files(repo)
-            names = self._names[repo]
+            owner = self._names[repo][0].partition("/")[0]
             run = self._context.run_in_thread
-            packages = await run(partial(map_offered_packages, files, names, is_fork=traits.is_fork))
-            words = await run(partial(list_words, files, owner=names[0].partition("/")[0]))
+            packages = await run(partial(map_offered_packages, files, is_fork=traits.is_fork))
+            words = await run(partial(list_words, files, owner))
             summary = replace(summary, packages=tuple(sorted(packages.items())), words=words)
         await self._log_summary(repo, summary)
 
