@@ -22,6 +22,7 @@ from benchmarks import (
     crews,
     dashboard,
     earlier_tests,
+    everywhere,
     fold,
     footprint,
     forecast,
@@ -49,6 +50,7 @@ from bot.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "whole-path": whole_path.run,
+    "everywhere": everywhere.run,
     "ingest": ingest.run,
     "reply": reply.run,
     "fold": fold.run,
@@ -75,6 +77,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
 }
 SIZES = {
     "whole-path": replace(FULL, repetitions=1),
+    "everywhere": replace(FULL, repetitions=1),
     "run": replace(FULL, repetitions=1),
     "review-page": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),

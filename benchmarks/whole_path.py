@@ -14,7 +14,6 @@ import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable, Coroutine
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -22,6 +21,7 @@ from typing import Any
 
 import structlog
 
+from benchmarks.harness.machine import folder_mb
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import instant_agent
@@ -189,7 +189,7 @@ async def _measure_work(lab: Lab, runner: Runner, case: Case, issues: Issues) ->
     folder_sizes = []
 
     def is_finished() -> bool:
-        folder_sizes.append(_measure_folder_mb(lab.folder / MACHINE))
+        folder_sizes.append(folder_mb(lab.folder / MACHINE))
         is_reviewed = not case.has_planner_and_reviewer or "plan_reviewer" in _count_starts(lab)
         return len(_list_delivery_times(runner)) == len(issues) and is_reviewed
 
@@ -198,7 +198,7 @@ async def _measure_work(lab: Lab, runner: Runner, case: Case, issues: Issues) ->
     began_at = next(event["at"] for event in runner.events if event["event"] == "started")
     return {
         "s_per_issue": (max(_list_delivery_times(runner)) - began_at) / 1000 / len(issues),
-        "folder_mb": _measure_folder_mb(lab.folder / MACHINE),
+        "folder_mb": folder_mb(lab.folder / MACHINE),
         "peak_folder_mb": max(folder_sizes),
     }
 
@@ -249,7 +249,7 @@ def _measure_git(lab: Lab, urls: dict[str, str], case: Case, issues: Issues) -> 
         run_git(folder / name, "add", "--all")
         run_git(folder / name, "commit", "--message", title)
         run_git(folder / name, "push", "--quiet", "origin", "by-hand")
-    measures = {"s_per_issue": (time.monotonic() - began) / len(issues), "folder_mb": _measure_folder_mb(folder)}
+    measures = {"s_per_issue": (time.monotonic() - began) / len(issues), "folder_mb": folder_mb(folder)}
     began = time.monotonic()
     for name in urls:
         if case.has_pin and name == APP:
@@ -286,13 +286,3 @@ def _count_starts(lab: Lab) -> Counter[str]:
 def _measure_starts(lab: Lab) -> Measures:
     starts = _count_starts(lab)
     return {f"{role}_starts": starts[role] for role in ROLES}
-
-
-def _measure_folder_mb(folder: Path) -> float:
-    """Add up the disk blocks of the files in ``folder``, while others may delete some."""
-    blocks = 0
-    for parent, _, names in os.walk(folder):
-        for name in names:
-            with suppress(FileNotFoundError):
-                blocks += Path(parent, name).lstat().st_blocks
-    return blocks * 512 / 1e6

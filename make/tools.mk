@@ -149,7 +149,7 @@ $(LLAMA)/smollm2.gguf: tests/crews/models/to_gguf.py | $(BIN)/python $(LLAMA)/pr
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)
 	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2 better-sqlite3@12.9.0
 	@$(BIN)/python -m venv $(PEERS)/venv
-	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6 pysyncobj==0.3.17
+	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6 pysyncobj==0.3.17 all-repos==1.33.0
 	@$(BIN)/python -m venv $(PEERS)/taskiq
 	@$(PEERS)/taskiq/bin/python -m pip install --quiet taskiq-redis==1.2.4 $$(grep -Eo '^(redis|uvloop)==[^ ]+' requirements/base.txt)
 	@$(BIN)/python -m venv $(PEERS)/ecos # ecos as it is deployed, without the tools for its development

@@ -5,6 +5,7 @@ import platform
 import resource
 import subprocess
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -57,6 +58,16 @@ def resident_mb(pid: int) -> float:
     """Resident memory, MB of 10⁶ bytes."""
     pages = int(Path(f"/proc/{pid}/statm").read_text("ascii").split()[1])
     return pages * os.sysconf("SC_PAGE_SIZE") / 1e6
+
+
+def folder_mb(folder: Path) -> float:
+    """Add up the disk blocks of the files in ``folder``, while others may delete some."""
+    blocks = 0
+    for parent, _, names in os.walk(folder):
+        for name in names:
+            with suppress(FileNotFoundError):
+                blocks += Path(parent, name).lstat().st_blocks
+    return blocks * 512 / 1e6
 
 
 @dataclass(frozen=True, slots=True)

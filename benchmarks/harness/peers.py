@@ -38,6 +38,11 @@ def pysyncobj() -> Path | None:
     return eventsourcing() if any(PEERS.glob("venv/lib/*/site-packages/pysyncobj")) else None
 
 
+def all_repos() -> Path | None:
+    """A Python that has all-repos."""
+    return eventsourcing() if any(PEERS.glob("venv/lib/*/site-packages/all_repos")) else None
+
+
 def taskiq() -> Path | None:
     """A Python that has ``taskiq-redis``."""
     python = PEERS / "taskiq/bin/python"

@@ -29,6 +29,8 @@ class Size:
     scanned: int = 1_350
     """Items in each of the two repositories of ``scan``."""
     repositories: tuple[int, ...] = (50, 100, 200)
+    changed_repositories: tuple[int, ...] = (22, 200)
+    """The sizes of the account in ``everywhere``."""
     planned: int = 200
     """Issues in the plan of ``run``."""
     reviewed: int = 40
@@ -69,6 +71,7 @@ TINY = Size(
     notes=2,
     scanned=20,
     repositories=(2, 4),
+    changed_repositories=(2,),
     planned=6,
     agent_seconds=0.2,
     reviewed=4,

@@ -1,0 +1,36 @@
+"""The command line of ecos for ``everywhere``: ``python -m benchmarks.servers.timed_ecos CLOCK COMMAND …``.
+
+CLOCK is the file of a ``SkippingClock``. With ``unpaced`` in its place, time is real, and no call waits for a limit.
+"""
+
+import asyncio
+import sys
+import time
+from functools import partial
+from pathlib import Path
+from unittest.mock import patch
+
+from benchmarks.harness.skipping_clock import SkippingClock, SkippingSelector
+from bot.__main__ import main
+
+UNPACED = "unpaced"
+
+
+def adjust_time(clock_file: str, *, runs_bot: bool) -> None:
+    if clock_file == UNPACED:
+        if runs_bot:
+            patch("bot.github.pacer.Pacer.find_send_time", lambda _pacer, _call, now, **_: now).start()
+        return
+    clock = SkippingClock(Path(clock_file))
+    patch("time.time_ns", clock.read_wall_ns).start()
+    if runs_bot:
+        patch("time.monotonic_ns", clock.read_monotonic_ns).start()
+        patch("time.monotonic", lambda: time.monotonic_ns() / 1e9).start()
+        new_loop = partial(asyncio.SelectorEventLoop, SkippingSelector(clock))
+        patch("bot.cli.up.together.new_event_loop", new_loop).start()
+
+
+if __name__ == "__main__":
+    clock_file = sys.argv.pop(1)
+    adjust_time(clock_file, runs_bot=sys.argv[1] == "up")
+    sys.exit(main())
