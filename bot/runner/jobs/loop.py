@@ -17,13 +17,13 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.runs.jobs.arguments import LeasedJob, OfferedProfile, TakeJob, TakeResult, WaitingJob
 from bot.features.runs.operations import TAKE_JOB
 from bot.runner.connection import BotConnection
-from bot.runner.jobs import kinds
 from bot.runner.git.clone_leases import release_clones_afterwards
+from bot.runner.jobs import kinds
 from bot.runner.jobs.session import JobSession
 from bot.system.tasks import cancel_and_wait
 
 if TYPE_CHECKING:
-from bot.runner.parts import RunnerParts
+    from bot.runner.parts import RunnerParts
 
 POLL_INTERVAL_SECONDS = 2.0
 HURRIED_POLL_SECONDS = 0.25
