@@ -28,6 +28,7 @@ from bot.features.merging.arguments import CheckSummary, JudgeChecks
 from bot.features.merging.comments.report import CommentReport
 from bot.features.merging.operations import CHECKS_OPERATION
 from bot.features.merging.prediction_data import MergePrediction
+from bot.features.merging.selection import MAX_UNPACED_PULLS
 from bot.features.runs.verdicts.rule import Verdict
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
@@ -48,7 +49,7 @@ def fetch_current_review(
     report = fetch_bot_report(environment)
     describe = partial(describe_review, item, audience, audience.language, read_live_facts(report))
     review = describe()
-    if report is STOPPED_BOT_REPORT:
+    if report is STOPPED_BOT_REPORT or len(review.pull_requests) > MAX_UNPACED_PULLS:
         return review, None
     pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in review.pull_requests)
     arguments = JudgeChecks(pulls, str(get_issue_ref(audience.state, item)))

@@ -17,6 +17,7 @@ from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
 from bot.errors import Outage
 from bot.features.checks.issue_review import describe_verdict
 from bot.features.merging.arguments import CheckSummary
+from bot.features.merging.selection import MAX_UNPACED_PULLS
 from bot.features.runs.verdicts.stored import has_untested_commits
 from bot.github.files.comparison import ComparedCommit
 from bot.system.tasks import wait_for
@@ -52,7 +53,7 @@ async def add_branches(
         if request.twin or _is_small(fetched):
             await _add_lines(fetched, builder)
 
-    if request.twin or len(pulls) <= MAX_FETCHED_PULLS:
+    if len(pulls) <= (MAX_UNPACED_PULLS if request.twin else MAX_FETCHED_PULLS):
         with suppress(TimeoutError):
             await wait_for(fetch_all(), DIFF_TIMEOUT_SECONDS)
     else:

@@ -14,11 +14,12 @@ from bot.features.checks.plan_comment.opening import join_blocks, render_stage
 from bot.features.checks.rendering import MAX_NAMES_PER_SENTENCE, TEXTS, describe_dependency_state, find_head_commit
 from bot.features.merging.check_waivers import find_requested_item
 from bot.features.merging.commands import make_read_round, make_thread_audience
-from bot.features.merging.listing import fetch_merge_listing, may_merge
-from bot.features.merging.prediction import fetch_prediction, foresee_outside_users, predict_from_state
+from bot.features.merging.listing import may_merge
+from bot.features.merging.prediction import fetch_thorough_prediction, foresee_outside_users, predict_from_state
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.prediction_texts import ExplainedOrder, explain_order
 from bot.features.merging.replies import render_outside_users, render_pins
+from bot.features.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
 from bot.features.merging.testers import preview_merge_test
 from bot.features.merging.texts import describe_stage
 from bot.features.merging.trial_texts import list_pin_repos
@@ -111,9 +112,9 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     reads = make_read_round(asked, asking)
     with suppress(Outage):
         is_known = item in state.items and audience.can_see_item(item)
-        if is_known and await may_merge(written.comment.author, [written.item.id], state, reads):
-            listing = await fetch_merge_listing(item, audience, reads)
-            prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
+        is_small = is_known and len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
+        if is_small and await may_merge(written.comment.author, [written.item.id], state, reads):
+            prediction = await fetch_thorough_prediction(item, audience, reads)
             return (MergeForeseen(item, prediction),), ()
     return (), ()
 

@@ -11,7 +11,8 @@ from bot.features.merging.dependencies import map_dependents
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.fact_reader import FactReader
 from bot.features.merging.judge import judge_merge
-from bot.features.merging.listing import MergeListing, judge_completion
+from bot.features.merging.listing import MergeListing, fetch_merge_listing, judge_completion
+from bot.features.merging.outages import read_without_failing_repos
 from bot.features.merging.outside.announcing import add_outside_users
 from bot.features.merging.pin_choice import plan_pins
 from bot.features.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
@@ -30,7 +31,7 @@ from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.feature_tables.uses import find_users
 from bot.state.model import State
-from bot.vocabulary import Index, IssueId
+from bot.vocabulary import Index, IssueId, RepoId
 
 
 def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
@@ -102,6 +103,16 @@ async def fetch_prediction(
         await read_facts(pull)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
     return MergePrediction(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
+
+
+async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
+    """List and predict a merge of ``item`` for ``ecos plan``. Raises Outage."""
+
+    async def read(unreadable: Collection[RepoId]) -> MergePrediction:
+        listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+        return await fetch_prediction(item, listing, audience, reads, is_thorough=True)
+
+    return await read_without_failing_repos(item, audience, reads, read)
 
 
 def _imagine_request(

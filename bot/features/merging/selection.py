@@ -11,6 +11,9 @@ from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.work.graph import find_reachable
 
+MAX_UNPACED_PULLS = 30
+"""The list of so many pull requests fits into a minute beside polling, so nobody needs to wait for it."""
+
 
 @dataclass(frozen=True, slots=True)
 class MergeSelection:

@@ -6,13 +6,19 @@ import pytest
 
 from bot.cli.plans.review import show_review
 from bot.features.checks.review import describe_review
+from bot.features.runs import arguments as runs
 from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.runs.verdicts.stored import read_pull_proofs
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
+from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
+from bot.record.proof import CommitProof
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import build_grant
 from tests.features.merging.many_harness import build_wide_store
+from tests.features.runs.run_harness import PROFILE, RunHarness
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow
@@ -39,7 +45,10 @@ def test_page_terminal_and_comment_have_the_same_groups(capsys):
     audience = Audience(night.state, night.history.get_text, "", None, night.now)
     show_review(to_plain(describe_review(night.get_item_id(night.plan), audience, audience.language, NO_LIVE_FACTS)))
     night.comment_and_settle("anna", night.plan, "/ecos plan")
-    texts = {"same diff in 3": capsys.readouterr().out, "the same in 2 more": night.list_reply_texts(night.plan)[-1]}
+    texts = {
+        "same diff in 3": capsys.readouterr().out,
+        "the same in 2 more": "".join(night.list_reply_texts(night.plan)),
+    }
     for words, text in texts.items():
         assert text.index("test_vat") < text.index(words)
         assert text.count("No test command ran") == 1
@@ -53,3 +62,15 @@ def test_page_terminal_and_comment_have_the_same_groups(capsys):
     night.act(acts.EditIssue("anna", moved.repo, moved.number, base="side"))
     night.settle()
     assert read_groups() == []
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("caller", "stored"), [("terminal", "same"), (PROFILE, "")])
+def test_only_the_operators_runner_can_call_a_diff_equal(caller, stored):
+    harness = RunHarness()
+    job = harness.job()
+    work = runs.PushedWork(branch="ecos/a", commit="a" * 40, proof=CommitProof(diff_digest="same"))
+    end = runs.End(PROFILE, job.token, AgentAttemptEnding.PULL_REQUEST, pull_request=30, delivered=work)
+    harness.run(harness.request(build_grant(caller), end))
+    proofs = read_pull_proofs(harness.get_item_id("WAZAA#30"), harness.state, harness.history.get_text)
+    assert proofs[work.commit].diff_digest == stored

@@ -14,6 +14,7 @@ from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
 from bot.errors import Outage
 from bot.features.claims.repairs.wishes import REMARK_KEY_PREFIX
+from bot.features.merging.selection import MAX_UNPACED_PULLS
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
@@ -45,8 +46,9 @@ async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pull
     fetcher = request.parts.get_shared(CommentFetcher)
     is_small = len(readable) <= MAX_FETCHED_PULLS
     timeout = COMMENTS_TIMEOUT_SECONDS if is_small else SHORT_COMMENTS_TIMEOUT_SECONDS
+    unread_first = sorted(readable, key=lambda pull: fetcher.get_comments(pull).is_complete)
     with suppress(TimeoutError, Outage):
-        await wait_for(asyncio.gather(*map(fetcher.refresh_comments, readable)), timeout)
+        await wait_for(asyncio.gather(*map(fetcher.refresh_comments, unread_first[:MAX_UNPACED_PULLS])), timeout)
     for pull in readable:
         path = format_item_path(viewer, pull)
         may_ask = takes_remarks(pull, state) and await viewer.has_permission(Permission.TRIAGE, pull.repo)

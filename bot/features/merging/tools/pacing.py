@@ -3,16 +3,13 @@
 import asyncio
 from functools import partial
 
-from bot.features.merging.selection import find_open_pulls
+from bot.features.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
 from bot.github.limits import MINUTE, SECOND
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.pulls import Send
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import IssueId
-
-MAX_UNPACED_PULLS = 30
-"""The list of so many pull requests fits into a minute beside polling, so nobody needs to wait for it."""
 
 
 def choose_sender(item: IssueId, audience: Audience, ports: Ports) -> Send:

@@ -36,7 +36,7 @@ from bot.features.merging.outside.announcing import add_outside_users, list_find
 from bot.features.merging.outside.texts import describe_outside_users
 from bot.features.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.merging.pin_texts import announce_pins
-from bot.features.merging.prediction import fetch_prediction
+from bot.features.merging.prediction import fetch_prediction, fetch_thorough_prediction
 from bot.features.merging.prediction_data import MergePrediction
 from bot.features.merging.progress.steps import list_merge_steps
 from bot.features.merging.progress.summary import summarize_merge
@@ -137,8 +137,7 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
     comments = None
     if item:
         with suppress(Outage):
-            listing = await fetch_merge_listing(item, audience, reads)
-            prediction = await fetch_prediction(item, listing, audience, reads, is_thorough=True)
+            prediction = await fetch_thorough_prediction(item, audience, reads)
         with suppress(Outage):
             comments = await fetch_comment_report(item, audience, reads)
     return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction), to_plain(comments))
