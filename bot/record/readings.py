@@ -82,3 +82,5 @@ class ReadingResult:
     fault: CrewFault | None = None
     detail: str = ""
     """The fault in words for the operator. They may name folders of the runner's machine."""
+    missing_checkouts: tuple[int, ...] = ()
+    """The ids of the repositories whose code the agent did not get."""

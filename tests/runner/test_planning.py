@@ -19,6 +19,7 @@ from bot.features.runs.operations import LIST, REPORT_JOB, SET, TAKE_JOB
 from bot.features.runs.released.arguments import ReportReading, TakeReading
 from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.lab.runs.lab import PROFILE, TOKEN
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.readings import InputFile
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.jobs.local import LocalProfiles
@@ -264,6 +265,24 @@ async def test_next_request_for_jobs_cleans_up_after_a_killed_planner(planner, i
     await profiles.list_offers([])
 
     assert not files.scratch.exists()
+
+
+async def test_planner_gets_the_users_of_a_library_and_goes_on_without_one_that_fails(tmp_path):
+    async with open_planner(tmp_path, PLAN_TEXT.replace("and web", "and all its users")) as planner:
+        world = planner.lab.stage.world
+        planner.write_file("api", "pyproject.toml", '[project]\nname = "api"\nversion = "1.0"\n')
+        for user in ("web", "vault", "hidden"):
+            planner.write_file(user, "requirements.txt", f"api @ git+{world.store.links.web}/shop/api.git\n")
+        planner.script(build_answer())
+        await planner.ask()
+        world.faults = FaultPlan(rules=(Rule(ErrorStatus(500), "GET", "/repos/shop/web$", times=99),))
+        await planner.serve()
+        proposal = await planner.read_reply()
+
+        assert "This is for api, web, vault." in proposal
+        assert "GitHub did not give all the files of `web`" in proposal
+        assert '"api":"web"' in planner.prompts[0]
+        assert "hidden" not in proposal
 
 
 @pytest.mark.long

@@ -33,6 +33,7 @@ _LEFT_OUT_REASONS = {
     LeftOutReason.FORK: "as forks",
     LeftOutReason.NO_ISSUES: "as issues are turned off",
     LeftOutReason.FAILING: "as GitHub keeps failing there",
+    LeftOutReason.UNREAD: "as ecos has not read yet what they use",
 }
 
 

@@ -35,9 +35,10 @@ class ScratchFolder:
         self.copies: dict[int, Copy] = {}
         """The clone and the commit of each checkout, by its repository's id."""
         self.default_tips: dict[int, str] = {}
+        self.missing_checkouts: list[int] = []
 
-    async def fill(self) -> None:
-        """Write the files of each repository, and the other files."""
+    async def fill(self, max_missing: int = 0) -> None:
+        """Write the files of each repository, and the other files. Of all but the first, ``max_missing`` may fail."""
         inputs = self.workspace / INPUT_FOLDER
         for folder in (self._root.parent, self._root, self.empty_folder, self.workspace, inputs):
             make_private_folder(folder)
@@ -46,7 +47,13 @@ class ScratchFolder:
             name = name if is_valid_copy_name(name) else f"_{name}"
             (inputs / name).write_bytes(file.text.encode(errors="replace"))
         for checkout in self._job.checkouts:
-            copy = self.copies[checkout.id] = await self._fetch_copy(checkout)
+            try:
+                copy = self.copies[checkout.id] = await self._fetch_copy(checkout)
+            except Outage:
+                if not self.copies or len(self.missing_checkouts) >= max_missing:
+                    raise
+                self.missing_checkouts.append(checkout.id)
+                continue
             await self._write_copy(copy, self.workspace / copy.name)
         # Some agents refuse to start outside a repository, and others would take one further up for theirs.
         git = self._parts.workspaces.git.in_folder(self.workspace, **_WITHOUT_USER_SETTINGS)

@@ -129,6 +129,12 @@ def test_repositories_that_get_no_work_are_named_with_the_reason():
     }
 
 
+def test_repositories_that_may_be_users_are_named_until_their_manifests_are_read():
+    (group,) = place(given="users:core except shop-till", hidden=("docs",))[1].left_out
+
+    assert (group.reason, group.names) == ("unread", ("acme/shop-cart",))
+
+
 def test_plan_over_public_and_private_repositories_lives_in_a_private_one():
     assert place(given="users:core")[0][0] == "api"
 

@@ -12,7 +12,7 @@ NameResolver = Callable[[str], str | None]
 
 OPENING_LINES = 4
 """How many lines say what a whole plan is for. Further down, "each repository" is about one of its steps."""
-_CONTEXT_CHARS = 60
+_CONTEXT_CHARS = 300
 
 _NAME = r"\.?[\w*](?:[\w./*-]{0,140}[\w*])?"
 _REPOSITORIES = r"(?:repos?|repository|repositories|d[ée]p[ôo]ts?)\b"
@@ -124,7 +124,7 @@ class _ProseReader:
                     self._blank(phrase)
                     yield Selector(SelectorKind.USERS, library)
         for phrase in filter(self._is_place, _ITS_USERS.finditer(self.text)):
-            before = self.text[: phrase.start()].rpartition("\n")[2]
+            before = self._get_words_before(phrase).rpartition("\n")[2]
             libraries = find_named_repositories(before, self._resolve)
             libraries = libraries or [name for _, name in find_repository_words(before, self._resolve)][-1:]
             if not libraries and own_name and phrase.start() < self._opening_end:

@@ -11,6 +11,7 @@ from bot.features.split.choice.selectors import (
     LeftOutRepositories,
     Selector,
     SelectorKind,
+    asks_for_users,
     has_only_names,
     parse_selectors,
 )
@@ -19,7 +20,7 @@ from bot.frozen import dataclass, field
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.record.policy import is_repository_excluded_by_name, matches_pattern
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.feature_tables.uses import find_users
+from bot.state.feature_tables.uses import find_users, list_unread_repositories
 from bot.state.model import State
 from bot.text.plain import to_plain_line
 from bot.vocabulary import RepoId, Visibility
@@ -115,6 +116,9 @@ def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts
         for repo in repos
         if repo not in excepted
     }
+    if asks_for_users(wanted):
+        unread = {*list_unread_repositories(scope.state)}.difference(reasons, excepted)
+        reasons |= {repo: LeftOutReason.UNREAD for repo in matcher.candidates if repo in unread}
     chosen = tuple(repo for repo, reason in reasons.items() if reason is None)
     left_out = tuple(
         LeftOutRepositories(reason, names)

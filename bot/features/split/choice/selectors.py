@@ -44,6 +44,8 @@ class LeftOutReason(StrEnum):
     FORK = "fork"
     NO_ISSUES = "no-issues"
     FAILING = "failing"
+    UNREAD = "unread"
+    """Users were asked for, and it may be one, since its manifests are not read yet."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,6 +17,9 @@ from bot.runner.reading.scratch import ScratchFolder
 MAX_RESULT_BYTES = 250_000
 """The size of the largest result that fits into a request to the bot."""
 
+MAX_MISSING_CHECKOUTS = 3
+"""An agent plans without so many repositories that cannot be fetched. With more, GitHub or the network is down."""
+
 
 async def run_job(session: JobSession) -> None:
     """Carry out all orders, and remove the checkouts. Raises Outage and OSError."""
@@ -68,6 +71,7 @@ class _Planner:
             result = ReadingResult(order.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
         except (Outage, OSError) as error:
             result = ReadingResult(order.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
+        result = replace(result, missing_checkouts=tuple(self._scratch.missing_checkouts))
         mask = self._launch_job.secrets.mask
         result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
         if len(msgspec.json.encode(result)) > MAX_RESULT_BYTES:
@@ -80,5 +84,5 @@ class _Planner:
         names = ", ".join(checkout.repository for checkout in job.checkouts)
         detail = f"{job.profile} reads {names} for {job.item}. `ecos run logs {job.item}` shows its output."
         self._parts.report(RunnerEvent(event="notice", detail=detail))
-        await self._scratch.fill()
+        await self._scratch.fill(MAX_MISSING_CHECKOUTS)
         self._has_checkouts = True
