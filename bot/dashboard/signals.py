@@ -11,6 +11,8 @@ from bot.features.checks.issue_review import name_item
 from bot.features.checks.review_data import NamedItem
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
+from bot.features.runs.turn import TurnCause
+from bot.features.runs.workflows.waiting import find_approval_subject
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 
@@ -40,6 +42,8 @@ class SignalRow:
     evidence: Evidence
     silence: str | None
     """The command that hides it."""
+    workflows_of: NamedItem | None = None
+    """The plan or issue whose review has the workflows that this row asks to approve."""
 
 
 @dataclass(frozen=True)
@@ -79,6 +83,9 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
     assert entry.item is not None
     untitled = replace(viewer.audience, words=lambda _: None)
     others = [turn.item for turn in entry.turns[1:]]
+    workflows_of = None
+    if entry.turns and entry.turns[0].cause is TurnCause.WORKFLOWS:
+        workflows_of = name_item(find_approval_subject(entry.item, viewer.audience.work), viewer.audience)
     return SignalRow(
         rule=entry.rule.value,
         item=name_item(entry.item, viewer.audience),
@@ -87,6 +94,7 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
         since=format_iso_time(entry.since),
         evidence=_name_evidence(others, viewer),
         silence=None,
+        workflows_of=workflows_of,
     )
 
 

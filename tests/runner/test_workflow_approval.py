@@ -4,12 +4,16 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.plans.workflow_approval import approve_workflows_or_draft
+from bot.config.installation import IN_AGENT_RUN_VARIABLE
+from bot.errors import UserMistake
 from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
 from bot.features.runs import arguments as runs
 from bot.features.runs.operations import APPROVE_WORKFLOWS, LIST, LIST_WORKFLOWS
 from bot.features.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
-from bot.lab.runs.lab import shop
+from bot.lab.runs.lab import TOKEN, shop
+from bot.runner.attempt.held_workflows import hold_workflows
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS, digest_exact_diff
@@ -66,10 +70,23 @@ async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(mac
     assert (listing.runs[0].attempts, listing.profiles[0].attempts) == (1, 1)
 
 
-async def test_token_without_the_scope_leaves_the_push_to_a_person(machine):
+async def test_missing_scope_or_diff_that_cannot_be_shown_leaves_the_push_to_a_person(machine):
+    job = (await machine.claim_issue(AGENT)).job
+
+    async def find_ending(diff):
+        return (await hold_workflows(machine.parts, job, WorkflowsUnapproved("", diff))).ending
+
+    assert await find_ending("+on: push") == "awaits-approval"
+    assert await find_ending("x" * (MAX_EXACT_DIFF_CHARS + 1)) == "workflow-files"
+    assert await find_ending(f"-token: {TOKEN}") == "workflow-files"
     remove_scope(machine)
-    result = await (await machine.claim_issue(AGENT)).run()
-    assert (result.ending, "push it yourself" in result.detail) == ("workflow-files", True)
+    assert await find_ending("+on: push") == "workflow-files"
+
+
+def test_terminal_of_an_agent_cannot_approve(tmp_path):
+    environment = {IN_AGENT_RUN_VARIABLE: "1", "ECOS_DATA_DIR": str(tmp_path)}
+    with pytest.raises(UserMistake, match="only a person"):
+        approve_workflows_or_draft(None, environment, (), together=None, workflows=ISSUE, yes=True)
 
 
 @pytest.mark.slow
@@ -78,11 +95,6 @@ async def test_approved_push_that_github_refuses_is_left_to_a_person(machine):
     await approve(machine)
     remove_scope(machine)
     assert await machine.run_once(AGENT) == ["workflow-files"]
-
-
-@pytest.mark.long
-async def test_diff_that_cannot_be_shown_whole_leaves_the_push_to_a_person(machine):
-    assert await machine.run_once(f"{AGENT}; seq {MAX_EXACT_DIFF_CHARS // 4} >> {CI}") == ["workflow-files"]
 
 
 @pytest.mark.long

@@ -158,6 +158,7 @@ def test_review_page_shows_readable_diffs_and_approves_them_for_a_writer_of_each
     assert ("+&lt;b&gt;open" in page, "confidential" in page, FORM in page) == (True, False, False)
 
     anna = Visitor(harness, "anna")
+    assert anna.html("/").count(f'href="{path}"') == 1
     form = parse_form_fields(anna.html(path), FORM)
     assert Visitor(harness, "tom").post(FORM, **form).status_code == 403
     assert anna.post(FORM, **form | {"versions": "older"}).status_code == 400
