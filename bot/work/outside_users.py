@@ -26,6 +26,6 @@ def list_outside_users(library: RepoId, inside: Collection[RepoId], uses: Sequen
 
 
 def list_open_work(plan: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the open issues and pull requests of ``plan``, without those that only hold other issues."""
+    """List the open issues and pull requests of ``plan``, without its sub-plans."""
     items = filter(work.is_open, sorted(find_contained_work(plan, work)))
     return [item for item in items if item not in work.masters]

@@ -80,13 +80,14 @@ def _handle_research(command: Research, speaker: Speaker, situation: Situation) 
 
 
 def locate_remark(remark: CommandText | None, speaker: Speaker) -> Span | str:
-    """Return the span of a command's free text in its comment, or the text itself if it was typed on the terminal.
+    """Return the span of a command's free text in its comment, or the text itself if it is from no comment.
 
     A span is stored instead of the words, so that they are erased with the comment.
     """
     if remark is None:
         return speaker.remark or ""
-    return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
+    is_stored = speaker.origin and speaker.text != TERMINAL_LINE_ID
+    return Span(speaker.text, remark.start, remark.end) if is_stored else remark.words
 
 
 def handle_docs(

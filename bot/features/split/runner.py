@@ -208,6 +208,8 @@ class SplitRunner(DraftRunner):
         """Build the planner's brief, log it as the first step, and return its repositories. Raises NoDraft."""
         context = self._context
         item = draft.item
+        if draft.is_plan and context.catch_up_on_uses:
+            await context.catch_up_on_uses()  # The planner and the approval are told who uses whom.
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
         plan_stamp = stamp_items((item,), item, context.state)
         wish = find_wish_of_draft(item, draft_id, context.state)

@@ -6,6 +6,7 @@ from bot.features.merging.dependencies import list_issues_of_pull
 from bot.features.merging.tested_texts import describe_failures
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
@@ -94,7 +95,7 @@ def _say_how_to_add(users: Iterable[OutsideUser], pull: IssueId, audience: Audie
     state = audience.state
     return TEXTS[language].how_to_add(
         plan=str(get_issue_ref(state, missing.plan)),
-        repositories=",".join(str(state.repositories[repo].snapshot.name) for repo in missing.repos),
+        repositories=",".join(sorted(str(state.repositories[repo].snapshot.name) for repo in missing.repos)),
         is_comment=audience.where is not None,
     )
 
@@ -104,11 +105,12 @@ def _list_names(users: Iterable[OutsideUser], audience: Audience) -> list[Markdo
 
 
 def _find_plan(pull: IssueId, audience: Audience) -> IssueId | None:
-    """Find the outermost open plan that ``pull`` does work of."""
-    work = audience.work
-    items = filter(audience.can_see_item, (pull, *sorted(list_issues_of_pull(pull, audience.state))))
-    plans = [above for item in items for above in work.find_ancestors(item) if above in work.masters]
-    return next(filter(audience.is_open, reversed(plans)), None)
+    """Find the plan whose joint run has ``pull``, or else the nearest open one above its issues."""
+    own_items = (*sorted(list_issues_of_pull(pull, audience.state)), pull)
+    plans = [member.plan for member in list_pull_members(pull, audience.state).values()]
+    for item in filter(audience.can_see_item, own_items):
+        plans += (above for above in audience.work.find_ancestors(item) if above not in own_items)
+    return next((plan for plan in plans if audience.can_see_item(plan) and audience.is_open(plan)), None)
 
 
 def _list_repos_at_work(plan: IssueId, audience: Audience) -> set[RepoId]:
