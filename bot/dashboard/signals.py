@@ -12,7 +12,7 @@ from bot.features.checks.review_data import NamedItem
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
 from bot.features.runs.turn import TurnCause
-from bot.features.runs.workflows.waiting import find_approval_subject
+from bot.features.runs.turns.finder import find_approval_subject
 from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 

@@ -7,8 +7,9 @@ from bot.features.awareness.needs import Entry, NeedKind
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import AwarenessRuleId
 from bot.features.runs.turn import TurnCause
+from bot.features.runs.turns.finder import find_approval_subject
 from bot.features.runs.turns.pulls import find_pull_cause
-from bot.features.runs.workflows.waiting import find_approval_subject, name_version
+from bot.features.runs.workflows.waiting import name_version
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account

@@ -11,7 +11,6 @@ from bot.features.runs.turns.drops import find_drop_turn
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.turns.runners import StartTurnFinder, is_agent_at_work
-from bot.features.runs.workflows.waiting import find_approval_subject
 from bot.features.split.facts import SPLITS
 from bot.frozen import replace
 from bot.record.draft import DraftPurpose
@@ -47,6 +46,11 @@ _CAUSE_BY_REASON = {
     ReasonKind.PULL_CLOSED: TurnCause.CLOSED_PULL,
     ReasonKind.WAITS_FOR_DROPPED: TurnCause.DROPPED,
 }
+
+
+def find_approval_subject(issue: IssueId, work: WorkModel) -> IssueId:
+    """Return the plan with which the workflows of ``issue`` are approved, or ``issue`` if it has none."""
+    return min(work.list_open_containing_items(issue), default=issue)
 
 
 class TurnFinder:

@@ -6,8 +6,7 @@ from typing import TypedDict
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.merging.job_wait_texts import explain_untaken_job
 from bot.features.runs.turn import DAILY_LIMITS, Turn, TurnCause
-from bot.features.runs.turns.finder import TurnFinder
-from bot.features.runs.workflows.waiting import find_approval_subject
+from bot.features.runs.turns.finder import TurnFinder, find_approval_subject
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.text.templates import Markdown, MessageTemplates

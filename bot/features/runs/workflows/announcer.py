@@ -5,10 +5,9 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.features.runs.turn import TurnCause
-from bot.features.runs.turns.finder import TurnFinder
+from bot.features.runs.turns.finder import TurnFinder, find_approval_subject
 from bot.features.runs.turns.live_facts import LiveFacts, get_live_facts
 from bot.features.runs.workflows.comment import WorkflowDiffsShown
-from bot.features.runs.workflows.waiting import find_approval_subject
 from bot.frozen import replace
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

@@ -36,11 +36,6 @@ def list_waiting_issues(item: IssueId, work: WorkModel) -> list[IssueId]:
     )
 
 
-def find_approval_subject(issue: IssueId, work: WorkModel) -> IssueId:
-    """Return the plan with whose other diffs that of ``issue`` is approved, or ``issue`` if it has none."""
-    return min(work.list_open_containing_items(issue), default=issue)
-
-
 def group_diffs(issues: Iterable[IssueId], state: State, get_text: Callable[[TextId], str | None]) -> list[EqualDiffs]:
     """Group the diffs of ``issues``, with those that differ first. An erased diff is left out."""
     rows = HELD_WORKFLOWS.of(state)
