@@ -170,7 +170,7 @@ def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
                 command = replace(command, agent=_parse_profile(filling, option, values))
             case "script":
                 command = replace(command, script=_parse_profile(filling, option, values), is_plan=False)
-            case "repository":
+            case _:  # --repository
                 if not (values and values[0].text):
                     raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--repository <names>")
                 names = _get_typed_text(filling, values[0].start, values[-1].end)
