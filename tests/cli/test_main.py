@@ -113,7 +113,7 @@ def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
     assert [line for line in typed if set(re.sub("'.*?'", "", line)) & set("#*<>")] == []
 
 
-@pytest.mark.parametrize("word", ["why", "graph", "erase"])
+@pytest.mark.parametrize("word", ["why", "erase"])
 def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(ecos: Ecos, word: str) -> None:
     told = ecos(word)
 

@@ -58,7 +58,7 @@ def test_only_a_push_to_the_default_branch_costs_counted_requests(polls):
 
     harness.crash_and_restart()
     harness.settle()
-    harness.act(acts.OpenPull("anna", WAZAA, "Drop it", files={"requirements.txt": ""}))
+    harness.act(acts.Push("anna", WAZAA, 30, files={"requirements.txt": ""}))
     harness.wait(5 * MINUTE if polls else 2 * HOUR)
     assert count_file_requests(harness) == before
 
