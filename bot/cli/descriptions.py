@@ -40,7 +40,7 @@ DESCRIPTIONS = {
         then creates a master issue from the file, or updates the one that it created before.
 
         Or say what you want in a SENTENCE, in quotes. ecos shows which repositories it takes to be meant, lets
-        you change them, and creates the master issue. Without a planner, a sentence becomes one issue.
+        you change them, and creates the master issue. Without a planner, each repository gets the sentence.
     """,
     "approve": """
         Accept a draft, which is a proposal of ecos that waits for a person.

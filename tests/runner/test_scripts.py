@@ -7,10 +7,12 @@ import pytest
 
 from bot.errors import Misconfigured
 from bot.features.runs.arguments import Next
-from bot.lab.runs.lab import PROFILE, shop
+from bot.lab.runs.lab import PROFILE, USER, shop
+from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import load_profile, require_script
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.slots import AgentRunner
+from bot.vocabulary import RepoName, Visibility
 from tests.runner.machine import open_machine
 
 
@@ -68,3 +70,31 @@ async def test_failed_script_pushes_nothing_and_runs_again_only_after_an_answer_
         await lab.stage.rest()
         assert await run_script("test ! -e policy.txt") == ["asked"]
         assert (lab.is_closed("shop/api#2"), lab.pulls()) == (True, {})
+
+
+@pytest.mark.anyio
+@pytest.mark.long
+async def test_private_plan_is_merged_in_a_public_repository_that_learns_nothing_of_it(tmp_path):
+    async with open_machine(tmp_path, shop("vault", "web", policy={"merge": True, "trust": []})) as machine:
+        lab = machine.lab
+        lab.person.merges = False
+        lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
+        plan = lab.open("vault", "Add a policy")
+        for command in (f"/ecos split --repository all --script {PROFILE}", "/ecos approve --together"):
+            lab.skip(2_000)
+            lab.comment(plan, command)
+            await lab.stage.rest()
+        lab.profiles = {PROFILE: {"script": True, "command": ["sh", "-c", "echo 1 > policy"], "test": ["true"]}}
+        events = []
+        lab.seen = events.append
+        async with lab.runner():
+            await lab.until(lambda: sum(bool(event["ending"]) for event in events) == 2)
+            await lab.stage.rest()
+            async with lab.command("merge", plan, "--yes") as merging:
+                exit_code, output = await merging
+        await lab.stage.rest()
+
+        assert exit_code == 0, output
+        assert all("policy" in lab.files(name) for name in ("vault", "web"))
+        public = [(lab.issue(item), lab.comments(item)) for item in ("shop/web#1", "shop/web#2")]
+        assert "vault" not in repr(public)

@@ -9,9 +9,9 @@ from bot.features.drafts.needs import list_drafts_being_approved
 from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.split import comment
-from bot.features.split.batches.order import MAX_FILED_ISSUES
 from bot.features.split.batches.remarks import read_warned_repositories
 from bot.features.split.dependencies.approval import check_ticked_dependencies
+from bot.features.split.entry_order import MAX_FILED_ISSUES
 from bot.features.split.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs

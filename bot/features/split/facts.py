@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 
 from bot.crews.proposal import Passage
-from bot.features.split.batches.order import select_awaited_repos
+from bot.features.split.entry_order import select_awaited_repos
 from bot.features.split.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR

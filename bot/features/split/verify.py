@@ -21,8 +21,8 @@ from bot.crews.proposal import (
     ProposedIssue,
     Verdict,
 )
-from bot.features.split.batches.order import select_awaited_repos
 from bot.features.split.duplicates import find_duplicates
+from bot.features.split.entry_order import select_awaited_repos
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs, list_absent_needs
 from bot.features.split.names import (

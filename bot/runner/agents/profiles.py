@@ -340,7 +340,7 @@ def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -
 def _refuse_script_as_helper(
     profile: AgentLaunchProfile, entry: Entry, profiles: Mapping[str, AgentLaunchProfile]
 ) -> None:
-    for helper in (profile.reviewer, profile.fallback):
+    for helper in filter(None, (profile.reviewer, profile.fallback)):
         if helper in profiles and profiles[helper].script:
             raise entry.build_key_mistake(f"{helper} is a script, and can be no reviewer or fallback: name an agent")
 

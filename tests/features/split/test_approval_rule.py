@@ -8,8 +8,9 @@ from bot.features.drafts.facts import Cited, DraftApproved
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.stamps import compute_item_stamp
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
-from bot.features.split.approval import SplitRead, approve_split, fetch_writable_repos, is_split_stale
+from bot.features.split.approval import SplitRead, approve_split, is_split_stale
 from bot.features.split.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
+from bot.features.split.rights import fetch_write_rights
 from bot.features.split.rules import SplitAdvanced, decide_split_advanced
 from bot.features.split.texts import SplitMistake, SplitRefused
 from bot.frozen import replace
@@ -123,8 +124,8 @@ async def test_github_is_asked_where_the_approver_may_write_however_they_approve
         return [await github.send(call) for call in calls]
 
     asked = SimpleNamespace(inbound=inbound, state=github.state, own=INSTALLATION)
-    found = await fetch_writable_repos([API, WEB, DOCS], asked, SimpleNamespace(send_calls=send_calls))
-    assert found == (approver, writable)
+    found = await fetch_write_rights([API, WEB, DOCS], asked, SimpleNamespace(send_calls=send_calls))
+    assert (found.by, found.writable) == (approver, writable)
 
 
 @pytest.mark.parametrize(
