@@ -80,7 +80,8 @@ def test_write_is_sent_only_if_a_new_verdict_agrees(pinned, answers, action, sen
 def test_merge_takes_the_first_method_that_is_allowed_and_a_squash_has_no_words_of_the_description(
     settings, rule, method
 ):
-    desk = CannedDesk(pin(judged_base=TIP), answers={"lib": settings, "lib/rules/branches/main": [rule]})
+    ruleset = {"lib/branches/main": show_branch(protected=True), "lib/rules/branches/main": [rule]}
+    desk = CannedDesk(pin(judged_base=TIP), answers={"lib": settings, "lib/branches/main/protection": {}, **ruleset})
     words = {"commit_title": "Work (#9)", "commit_message": ""} if method == "squash" else {}
     assert write(desk)[0] == [("merge", {"sha": HEAD, "merge_method": method, **words})]
 

@@ -113,7 +113,12 @@ def show_branch(call: Call) -> Outcome:
         raise Refusal(404, "Branch not found")
     has_protection = _has_branch_protection(call)
     has_ruleset = name == repo.default_branch and bool(
-        required_in(store, repo.id) or repo.is_strict or repo.needs_linear_history or repo.updaters is not None
+        required_in(store, repo.id)
+        or repo.is_strict
+        or repo.needs_linear_history
+        or repo.updaters is not None
+        or repo.required_approvals
+        or repo.rule_merge_methods != MERGE_METHODS
     )
     url = f"{api_url(store, repo)}/branches/{name}"
     branch = {
