@@ -20,7 +20,7 @@ from bot.features.drafts.needs import list_candidate_drafts
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
-from bot.features.preflight.texts import describe_finding, describe_settings, join_missing_tests
+from bot.features.preflight.texts import describe_finding, describe_settings, join_repeated_findings
 from bot.features.runs.arguments import Together
 from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
@@ -158,7 +158,7 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
 def _show_preflight(preflight: Preflight) -> None:
     for line in describe_settings(preflight):
         _print_line(line)
-    for finding in join_missing_tests(preflight.findings):
+    for finding in join_repeated_findings(preflight.findings):
         _print_line(f"Warning: {describe_finding(finding)}")
     for test in preflight.base_tests:
         _show_base_test(test)

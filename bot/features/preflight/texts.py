@@ -46,13 +46,15 @@ def describe_finding(finding: PreflightFinding, language: Language = Language.EN
     return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
 
 
-def join_missing_tests(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
-    """Return ``findings`` with one for all repositories without tests, if these are so many that they hide the rest."""
-    names = [finding.subject for finding in findings if finding.problem is Problem.NO_TESTS]
-    if len(names) <= MAX_SINGLE_WARNINGS:
-        return [*findings]
-    others = (finding for finding in findings if finding.problem is not Problem.NO_TESTS)
-    return [*others, PreflightFinding(Problem.NO_TESTS, ", ".join(names))]
+def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
+    """Return ``findings`` with one for all repositories that lack tests or a check, if these would hide the rest."""
+    names: dict[tuple[Problem, str], list[str]] = {}
+    for finding in findings:
+        if finding.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
+            names.setdefault((finding.problem, finding.detail), []).append(finding.subject)
+    joined = {key: ", ".join(subjects) for key, subjects in names.items() if len(subjects) > MAX_SINGLE_WARNINGS}
+    others = (finding for finding in findings if (finding.problem, finding.detail) not in joined)
+    return [*others, *(PreflightFinding(problem, subject, detail) for (problem, detail), subject in joined.items())]
 
 
 def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None, language: Language) -> str | None:

@@ -1,7 +1,7 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.features.preflight.report import Preflight, PreflightFinding, Problem
-from bot.features.preflight.texts import classify_base_test, describe_finding, join_missing_tests
+from bot.features.preflight.texts import classify_base_test, describe_finding, join_repeated_findings
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
@@ -24,7 +24,7 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
     """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
     texts = TEXTS[language]
     names = preflight.repositories
-    warnings = [_render_finding(finding, names, language) for finding in join_missing_tests(preflight.findings)]
+    warnings = [_render_finding(finding, names, language) for finding in join_repeated_findings(preflight.findings)]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
     results = list[Markdown]()
