@@ -36,10 +36,15 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
     return finished
 
 
+def _list_finished_for(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
+    """List what ``merged`` finish, unless ``pull`` depends on nothing. They may be hundreds."""
+    return list_items_finished_by(merged, audience) if list_dependencies(pull, audience) else set()
+
+
 def evaluate_gate_after(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
     """Return the findings of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
     repo_audience = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
-    return collect_dependency_findings(pull, repo_audience, list_items_finished_by(merged, audience))
+    return collect_dependency_findings(pull, repo_audience, _list_finished_for(pull, merged, audience))
 
 
 def list_visible_dependencies(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:
@@ -47,7 +52,7 @@ def list_visible_dependencies(pull: IssueId, merged: Collection[IssueId], audien
 
     That includes the ones that are hidden from the pull request's own gate.
     """
-    gate = collect_dependency_findings(pull, audience, list_items_finished_by(merged, audience))
+    gate = collect_dependency_findings(pull, audience, _list_finished_for(pull, merged, audience))
     return [dependency.item for dependency in gate.open]
 
 
@@ -61,14 +66,16 @@ def list_merge_obstacles(pull: IssueId, merged: Collection[IssueId], audience: A
     return open_items + [note.origin.item for note in gate.misread]
 
 
-def select_prerequisites(pull: IssueId, others: Sequence[IssueId], audience: Audience) -> tuple[IssueId, ...]:
-    """Return those pull requests of ``others``, merged or not, whose work ``pull`` needs directly.
+def list_needed_items(pull: IssueId, audience: Audience) -> set[IssueId]:
+    """List the items whose work ``pull`` needs directly. A waiver does not change what a runner has built it on."""
+    needed = {need.item for need in list_dependencies(pull, audience) if not need.waived}
+    return needed | list_built_on(pull, audience.state)
 
-    A waiver does not change which code a runner has built ``pull`` on.
-    """
+
+def select_prerequisites(pull: IssueId, others: Sequence[IssueId], audience: Audience) -> tuple[IssueId, ...]:
+    """Return those pull requests of ``others``, merged or not, whose work ``pull`` needs directly."""
     state = audience.state
-    needed = list_built_on(pull, state)
-    needed.update(need.item for need in list_dependencies(pull, audience) if not need.waived)
+    needed = list_needed_items(pull, audience)
     if not needed:
         return ()
     return tuple(other for other in others if other != pull and needed & {other, *list_issues_of_pull(other, state)})

@@ -14,8 +14,11 @@ from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MergeCause, MergeNote
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
+from bot.state.table_index import TableIndex
 from bot.vocabulary import IssueId, ItemState
 from bot.work.pulls import list_issues_worked_on
+
+_RUNS_BY_PULL = TableIndex(AGENT_RUNS, lambda _, run: run.pull)
 
 
 def build_drop_note(issues: Sequence[IssueId]) -> MergeNote:
@@ -62,7 +65,7 @@ def _is_unwanted(issue: IssueId, state: State) -> bool:
 
 def list_stated_issues(pull: IssueId, state: State) -> set[IssueId]:
     """List the issues whose work ``pull`` has by the word of a person or a runner, unless it has lost that."""
-    issues = {issue for issue, run in AGENT_RUNS.of(state).items() if run.pull == pull}
+    issues = {*_RUNS_BY_PULL.find_rows(pull, state)}
     issues |= list_issues_of_pull(pull, state)
     issues |= list_issues_worked_on(pull, state, with_inferred=False)
     return {issue for issue in issues if not is_work_removed(issue, pull, state)}

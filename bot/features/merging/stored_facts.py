@@ -7,6 +7,7 @@ from bot.features.merging.check_reports import PullChecks
 from bot.features.merging.dependencies import (
     list_issues_of_pull,
     list_items_finished_by,
+    list_needed_items,
     map_dependents,
     select_prerequisites,
 )
@@ -51,7 +52,27 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
     facts = _collect_own_facts(pinned, audience)
     if pull not in state.items:
         return facts
-    landings = LANDINGS.of(state)
+    if list_needed_items(pull, audience) or _list_stand_in_pulls(candidate):
+        facts = _add_prerequisites(facts, candidate)
+    return replace(
+        facts,
+        dependents=frozenset((*pinned.dependents, *dependents)),
+        is_overruled=is_overruled(pull, candidate.request, state),
+        is_head_unread=is_head_unread(pull, pinned.head, state),
+        emptied_issues=tuple(
+            issue
+            for issue in list_removed_issues(pull, state)
+            if audience.is_open(issue) and is_closed_by_github(pull, issue, state)
+        ),
+        pin_stage=_find_pin_stage_for_request(candidate),
+    )
+
+
+def _add_prerequisites(facts: PullFacts, candidate: MergeCandidate) -> PullFacts:
+    """Add what the candidate needs of other pull requests, which takes a look at each of them."""
+    pull = candidate.pinned.pull
+    audience = candidate.audience
+    landings = LANDINGS.of(audience.state)
     unsettled = sorted(
         merged
         for merged, landing in landings.items()
@@ -62,15 +83,6 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
         facts,
         awaited=select_prerequisites(pull, candidate.list_waiting_ahead(), audience),
         needs=_list_needs(candidate),
-        dependents=frozenset((*pinned.dependents, *dependents)),
-        is_overruled=is_overruled(pull, candidate.request, state),
-        is_head_unread=is_head_unread(pull, pinned.head, state),
-        emptied_issues=tuple(
-            issue
-            for issue in list_removed_issues(pull, state)
-            if audience.is_open(issue) and is_closed_by_github(pull, issue, state)
-        ),
-        pin_stage=_find_pin_stage_for_request(candidate),
         has_unmet_obstacle=bool(list_pin_obstacles(candidate)),
         landings=tuple((merged, landings[merged]) for merged in select_prerequisites(pull, unsettled, audience)),
     )

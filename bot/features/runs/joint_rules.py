@@ -27,6 +27,7 @@ from bot.record.kind import Fact
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
+    MEMBERS_BY_PLAN_AND_REPO,
     JointRunMember,
     TogetherChosen,
     find_first_member,
@@ -39,11 +40,14 @@ from bot.state.feature_tables.joint_runs import (
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import RepairReason, Request, get_repair_state
 from bot.state.model import State
+from bot.state.table_index import TableIndex
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import find_reachable
 from bot.work.joint import list_unmerged_prerequisites, map_issues_to_joint_plans
 from bot.work.status import build_work_for_readers
 from bot.work.status_inputs import find_items_to_read_for_status
+
+_MEMBERS_BY_PULL_REPO = TableIndex(JOINT_RUN_MEMBERS, lambda _, member: member.pull and (member.plan, member.pull.repo))
 
 
 def decide_together(inbound: Inbound, situation: Situation) -> Decision:
@@ -63,8 +67,8 @@ def find_joint_wait_reason(issue: IssueId, plan: IssueId, basis: Collection[Issu
     # The first issue of a closed pull request goes on, so that a person is asked about it there.
     if closed_pull and find_first_member(closed_pull, state) != issue:
         return TurnCause.CLOSED_PULL
-    graph = map_needed_repositories(plan, state)
     for needed_pull in _list_unmerged_basis_pulls(issue, basis, state):
+        graph = map_needed_repositories(plan, state)
         if issue.repo in find_reachable(needed_pull.repo, graph.__getitem__):
             return TurnCause.NEXT_ROUND
     return None
@@ -72,10 +76,9 @@ def find_joint_wait_reason(issue: IssueId, plan: IssueId, basis: Collection[Issu
 
 def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
     """Return the joint run's pull request in ``repo`` that was closed unmerged and still has open issues, if any."""
-    pulls = {member.pull for member in list_run_members(plan, state).values() if member.pull}
+    pulls = {member.pull for member in _MEMBERS_BY_PULL_REPO.find_rows((plan, repo), state).values() if member.pull}
     closed_pulls = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
-    pulls_in_repo = (pull for pull in closed_pulls if pull.repo == repo and find_first_member(pull, state))
-    return min(pulls_in_repo, default=None)
+    return min((pull for pull in closed_pulls if find_first_member(pull, state)), default=None)
 
 
 def find_open_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
@@ -106,11 +109,8 @@ def needs_new_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
 
     It does unless the joint run of ``plan`` has a pull request in that repository, or is about to open one.
     """
-    members = list_run_members(plan, state) if plan else {}
-    return not any(
-        other_issue.repo == issue.repo and _is_member_in_progress(member, state)
-        for other_issue, member in members.items()
-    )
+    members = MEMBERS_BY_PLAN_AND_REPO.find_rows((plan, issue.repo), state) if plan else {}
+    return not any(_is_member_in_progress(member, state) for member in members.values())
 
 
 def _is_member_in_progress(member: JointRunMember, state: State) -> bool:

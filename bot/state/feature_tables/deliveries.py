@@ -7,6 +7,7 @@ from bot.frozen import dataclass
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
+from bot.state.table_index import TableIndex
 from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, RepoId, TextId
 
@@ -47,6 +48,7 @@ RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
 """For each issue, the commits that runners pushed, oldest first. A runner of an already released version
 reports none.
 """
+_DELIVERIES_BY_REPO = TableIndex(RUNNER_DELIVERIES, lambda issue, _: issue.repo)
 
 
 def list_standing_deliveries(issue: IssueId, pull: IssueId, state: State) -> list[Delivery]:
@@ -101,6 +103,5 @@ def has_unpublished_work(pull: IssueId, state: State) -> bool:
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
-    table = RUNNER_DELIVERIES.of(state)
-    issues = sorted(issue for issue in table if issue.repo == pull.repo)
-    return [(issue, delivery) for issue in issues for delivery in table[issue] if delivery.pull == pull]
+    rows = _DELIVERIES_BY_REPO.find_rows(pull.repo, state)
+    return [(issue, delivery) for issue in rows for delivery in rows[issue] if delivery.pull == pull]

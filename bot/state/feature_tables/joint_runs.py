@@ -8,6 +8,7 @@ from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
+from bot.state.table_index import TableIndex
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 
@@ -58,6 +59,8 @@ JOINT_RUNS = FeatureTable("joint-runs", IssueId, JointRun)
 """The joint run of each plan that has one."""
 JOINT_RUN_MEMBERS = FeatureTable("joint-members", IssueId, JointRunMember)
 """For each issue in a joint run, the record of its membership."""
+_MEMBERS_BY_PULL = TableIndex(JOINT_RUN_MEMBERS, lambda _, member: member.pull)
+MEMBERS_BY_PLAN_AND_REPO = TableIndex(JOINT_RUN_MEMBERS, lambda issue, member: (member.plan, issue.repo))
 
 
 def get_stored_together_choice(plan: IssueId, state: State) -> bool | None:
@@ -74,8 +77,7 @@ def list_pull_members(pull: IssueId, state: State) -> dict[IssueId, JointRunMemb
     """Return the issues that have joined ``pull``, sorted. There are none unless it is the pull request of a
     joint run.
     """
-    members = JOINT_RUN_MEMBERS.of(state).items()
-    return dict(sorted((issue, member) for issue, member in members if member.pull == pull))
+    return _MEMBERS_BY_PULL.find_rows(pull, state)
 
 
 def list_run_members(plan: IssueId, state: State) -> dict[IssueId, JointRunMember]:
@@ -128,8 +130,8 @@ def may_need_unmerged_work(pull: IssueId, state: State) -> bool:
     return any(
         not has_state(need, ItemState.MERGED, state)
         for plan in plans
-        for issue, member in list_run_members(plan, state).items()
-        if issue.repo == pull.repo and member.pull in (pull, None)
+        for member in MEMBERS_BY_PLAN_AND_REPO.find_rows((plan, pull.repo), state).values()
+        if member.pull in (pull, None)
         for need in member.needs
     )
 
