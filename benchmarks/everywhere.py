@@ -8,12 +8,15 @@ import asyncio
 import json
 import tempfile
 from bisect import bisect_left
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from functools import partial
+from itertools import chain
 from pathlib import Path
 from typing import Any
+
+import uvloop
 
 from benchmarks.harness import machine, peers
 from benchmarks.harness.account import OWNER, Account, serve_account
@@ -45,9 +48,9 @@ def run(size: Size) -> dict[str, Any]:
     for count in size.changed_repositories * size.repetitions:
         measure = partial(_measure_in_new_account, size, count)
         if peers.all_repos():
-            rows.add(f"all-repos, {count}", asyncio.run(measure(_measure_peer, has_limits=False)))
-        rows.add(f"{count}, no limits", asyncio.run(measure(_measure_time, has_limits=False)))
-        rows.add(f"{count}, real limits", asyncio.run(measure(_measure_cost, has_limits=True)))
+            rows.add(f"all-repos, {count}", uvloop.run(measure(_measure_peer, has_limits=False)))
+        rows.add(f"{count}, no limits", uvloop.run(measure(_measure_time, has_limits=False)))
+        rows.add(f"{count}, real limits", uvloop.run(measure(_measure_cost, has_limits=True)))
     peer_rows = [f"all-repos, {count}" for count in size.changed_repositories]
     return {
         "name": "everywhere",
@@ -241,20 +244,27 @@ def _count_requests(requests: list[Requested]) -> Counter[str]:
     for request in filter(_is_counted, requests):
         counts["counted_per_repository"] += 1
         counts["writes_per_repository"] += _is_write(request)
-        found = route_of(request.method, request.path)
-        path = found[0].path if found else request.path
-        counts[f"{request.method} {path.removeprefix('/repos/{owner}/')}"] += 1
+        counts[_name_endpoint(request)] += 1
     return counts
+
+
+def _name_endpoint(request: Requested) -> str:
+    found = route_of(request.method, request.path)
+    path = found[0].path if found else request.path
+    return f"{request.method} {path.removeprefix('/repos/{owner}/')}"
 
 
 def _measure_limits(requests: list[Requested]) -> Measures:
     """Count the refusals, and the most that any minute or hour has of what GitHub limits."""
-    points = [request.at for request in requests for _ in range(WRITE_POINTS if _is_write(request) else READ_POINTS)]
+    points = defaultdict[str, list[Instant]](list)
+    for request in requests:
+        points[_name_endpoint(request)] += [request.at] * (WRITE_POINTS if _is_write(request) else READ_POINTS)
     created = [request.at for request in requests if _creates_content(request)]
     return {
         "refused": sum(request.status in (403, 429) for request in requests),
         "most_counted_per_hour": _count_busiest([request.at for request in filter(_is_counted, requests)], HOUR),
-        "most_points_per_minute": _count_busiest(points, MINUTE),
+        "most_points_per_minute": _count_busiest(sorted(chain(*points.values())), MINUTE),
+        "most_points_per_minute_and_endpoint": max(_count_busiest(times, MINUTE) for times in points.values()),
         "most_created_per_minute": _count_busiest(created, MINUTE),
         "most_created_per_hour": _count_busiest(created, HOUR),
     }

@@ -6,7 +6,6 @@ CLOCK is the file of a ``SkippingClock``. With ``unpaced`` in its place, time is
 import asyncio
 import sys
 import time
-from functools import partial
 from pathlib import Path
 from unittest.mock import patch
 
@@ -26,8 +25,7 @@ def adjust_time(clock_file: str, *, runs_bot: bool) -> None:
     if runs_bot:
         patch("time.monotonic_ns", clock.read_monotonic_ns).start()
         patch("time.monotonic", lambda: time.monotonic_ns() / 1e9).start()
-        new_loop = partial(asyncio.SelectorEventLoop, SkippingSelector(clock))
-        patch("bot.cli.up.together.new_event_loop", new_loop).start()
+        patch("asyncio.events.new_event_loop", lambda: asyncio.SelectorEventLoop(SkippingSelector(clock))).start()
 
 
 if __name__ == "__main__":

@@ -32,7 +32,7 @@ def open_listening_socket(host: str, port: int, setting_names: str = "ECOS_HOST,
     """
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     try:
-        return socket.create_server((host, port), family=family, backlog=LISTEN_BACKLOG)
+        listening_socket = socket.create_server((host, port), family=family, backlog=LISTEN_BACKLOG)
     except OSError as error:
         reason = error.strerror or str(error)
         if error.errno == errno.EADDRINUSE:
@@ -40,6 +40,9 @@ def open_listening_socket(host: str, port: int, setting_names: str = "ECOS_HOST,
                 f"Address already in use: set {setting_names.rsplit(maxsplit=1)[-1]} to another port, or to 0 for any"
             )
         raise Misconfigured(f"{setting_names}: cannot listen on {host} port {port}: {reason}") from None
+    # Connections inherit this. Without it, asyncio's own loop holds the body of each answer back for 40 ms.
+    listening_socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return listening_socket
 
 
 def get_socket_url(listening_socket: socket.socket) -> str:

@@ -34,7 +34,7 @@ from bot.system.files import remove_file
 from bot.system.private_files import write_private_file
 from bot.system.signals import add_stop_signal_handler, create_stop_event
 from bot.system.tasks import cancel_and_wait
-from bot.system.terminal import substitute_program_name
+from bot.system.terminal import WINDOWS, substitute_program_name
 
 _NEEDS_WORKER_NAME = "what needs you"
 _JOBS_WORKER_NAME = "jobs of runners"
@@ -52,7 +52,8 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
     while should_start:
         restored = restore_dashboard(settings, memory)
         try:
-            with asyncio.Runner(loop_factory=new_event_loop) as runner:
+            # uvloop would fork this large process for each git command, which costs three times as much.
+            with asyncio.Runner(loop_factory=new_event_loop if WINDOWS else None) as runner:
                 runner.run(_run_until_stopped(terminal, restored, agent, in_browser=in_browser))
             break
         except Exception as error:  # Each part that writes reports a full disk in its own way.
