@@ -4,8 +4,8 @@ from bot.frozen import dataclass
 from bot.record.text import Text
 from bot.vocabulary import Index, Instant, Term
 
-MAX_ENTRY_BYTES = 256 * 1024
-"""The maximum size of one entry's payload."""
+MAX_ENTRY_BYTES = 512 * 1024
+"""The maximum size of one entry's payload. ``/ecos merge`` for 200 pull requests takes more than half of it."""
 MAX_BATCH_BYTES = 1024 * 1024
 """The maximum total size of the payloads of one batch."""
 

@@ -150,7 +150,7 @@ def test_oversized_or_invalid_proposal_makes_the_log_refuse_the_whole_batch(batc
 def test_log_accepts_entries_and_batches_exactly_at_the_size_limits() -> None:
     async def story(solo: ConsensusLog) -> None:
         batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
-        assert len(await solo.append(batch)) == 4
+        assert len(await solo.append(batch)) == len(batch)
 
     run_as_leader(story)
 

@@ -179,7 +179,7 @@ def test_oversized_or_invalid_batch_is_rejected_entirely(play: Callable[[Story],
 def test_entries_and_batch_at_size_limit_are_accepted(play: Callable[[Story], Any]) -> None:
     async def story(agreement: ConsensusLog) -> None:
         batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
-        assert len(await agreement.append(batch)) == 4
+        assert len(await agreement.append(batch)) == len(batch)
 
     play(story)
 

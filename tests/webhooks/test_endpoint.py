@@ -227,7 +227,7 @@ def test_disconnected_client_gets_no_response(house: EndpointHarness) -> None:
 
 
 def test_delivery_too_large_for_log_entry_returns_413_and_is_logged(house: EndpointHarness) -> None:
-    listed = [LISTED_REPOSITORY | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"} for n in range(1, 2_000)]
+    listed = [LISTED_REPOSITORY | {"id": n, "full_name": f"Stephane/{'x' * 90}{n}"} for n in range(1, 4_000)]
     document = {"action": "created", "installation": INSTALLATION, "repositories": listed}
     body = json.dumps(document).encode()
     with capture_logs() as lines:

@@ -18,7 +18,7 @@ class Options:
     """An election starts after a silence of one to two times this many ticks."""
     heartbeat_ticks: int = 1
     entry_size: int = MAX_BATCH_BYTES
-    """The largest size of a command, which is an entry of ecos (at most 256 KB) with its texts."""
+    """The largest size of a command, which is an entry of ecos (at most 512 KB) with its texts."""
     message_size: int = MAX_BATCH_BYTES
     apply_size: int = MAX_BATCH_BYTES
     uncommitted_size: int = 64 * MAX_BATCH_BYTES

@@ -175,7 +175,7 @@ def _batch_changes(changes: Iterable[FileChange]) -> Iterator[tuple[FileChange, 
     batch_size = 0
     for change in changes:
         change_size = len(codec.encode_document(change))
-        if batch and batch_size + change_size > MAX_ENTRY_BYTES // 2:
+        if batch and batch_size + change_size > MAX_ENTRY_BYTES // 4:
             yield tuple(batch)
             batch = []
             batch_size = 0

@@ -9,6 +9,7 @@ import pytest
 from bot.features.merging.candidate import AnnouncedCommit
 from bot.features.merging.facts import MergeStepDue
 from bot.features.merging.landing_worker import _is_obsolete
+from bot.features.merging.outages import FailureTracker
 from bot.features.merging.sending import MergeOutcome, send_merge
 from bot.features.merging.worker import _add_verdict, _advance_request
 from bot.features.merging.write import MergePull, _record_outcome, _record_refusal
@@ -45,12 +46,13 @@ def list_stages(desk, **context):
         "pages": "",
         "is_upgrading": False,
         "copied_upto": 0,
+        "contact": SimpleNamespace(is_polling_only=True, poll_failures=dict.fromkeys(context.pop("failing", ()))),
         "has_polled_until": lambda *_: True,
         "scheduler": SimpleNamespace(run_concurrently=run_in_turn),
         "propose": propose,
         "wait_for_decision": lambda _: asyncio.sleep(0),
     }
-    asyncio.run(_advance_request(SITE, SimpleNamespace(**usual | context)))
+    asyncio.run(_advance_request(SITE, FailureTracker(), SimpleNamespace(**usual | context)))
     return steps
 
 
@@ -59,6 +61,11 @@ LOOKS = {
     "upgrade is under way": ({"is_upgrading": True}, []),
     "request's repository is unread": ({"has_polled_until": lambda _, repo: repo != SITE.repo}, []),
     "pull request's repository is unread": ({"has_polled_until": lambda _, repo: repo != LIB.repo}, []),
+    "poll of its repository fails": ({"failing": [LIB.repo]}, []),
+    "poll of the request's fails": (
+        {"failing": [SITE.repo], "has_polled_until": lambda _, repo: repo != SITE.repo},
+        [],
+    ),
     "request is of a copied ledger": ({"copied_upto": REQUEST_ENTRY}, ["moved"]),
 }
 

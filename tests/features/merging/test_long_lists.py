@@ -1,0 +1,19 @@
+"""The list of a large merge says each thing once, and fits into the log."""
+
+from bot.cli.plans.merge_summary import describe_shared_lines
+from bot.features.merging.replies import MergeAccepted
+from bot.record.codec import to_bytes
+from bot.record.entry import MAX_ENTRY_BYTES
+from bot.state.feature_tables.merges import MergeTestPlan, PinnedPull
+from bot.vocabulary import IssueId
+
+
+def test_shared_lines_are_printed_once_after_the_rare_ones():
+    lines = {"a": ["untested", "pins"], "b": ["untested", "pins"], "c": ["fails", "pins"]}
+    assert " ".join(map(str.strip, describe_shared_lines(lines))) == "c: fails Each except c: untested Each: pins"
+
+
+def test_decision_on_a_comment_has_room_for_three_lists_of_200_pull_requests():
+    test_plan = MergeTestPlan("coder", commands_digest="d" * 64)
+    pinned = PinnedPull(IssueId(10**9, 1_000), "a" * 40, "main", test_plan=test_plan)
+    assert 3 * len(to_bytes(MergeAccepted((pinned,) * 200))) < MAX_ENTRY_BYTES * 3 // 4
