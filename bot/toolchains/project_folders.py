@@ -15,6 +15,7 @@ _FOREIGN_FOLDER = re.compile(
     | v?env | build | dist | out | target | generated | te?mp | .*\{\{.*""",
     re.VERBOSE | re.IGNORECASE,
 )
+DOCUMENT_FOLDERS = ("doc", "docs")
 
 
 def is_project_folder(folder: str) -> bool:

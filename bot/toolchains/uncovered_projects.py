@@ -11,13 +11,13 @@ from itertools import pairwise
 from bot.toolchains.earlier_suite.layout import Layout
 from bot.toolchains.earlier_suite.trace import MAX_STEPS, follow_call, follow_script
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.project_folders import DOCUMENT_FOLDERS
 from bot.toolchains.suites.calls import Call, StartedFile, name_program
 from bot.toolchains.suites.change import CommitFiles
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.table import SUITES, is_install_command, is_manifest
 
 _DOCUMENT = re.compile(r".*\.(?:md|rst|adoc|txt)|(?:licen[cs]e|copying|notice|authors|readme)[\w-]*", re.IGNORECASE)
-_DOCUMENT_FOLDERS = ("doc", "docs")
 _COPY_FOLDER = re.compile(r"node_modules|vendor|third[_-]?party|(?:.*[_-])?(?:fixtures?|templates?)|\..*")
 _IDLE_PROGRAM = re.compile(
     r"echo|printf|write-\w+|set|setlocal|export|exit|true|:|rm|del|cp|copy|mv|mkdir|touch|cat|ls|pwd|sleep|git"
@@ -63,7 +63,7 @@ def _is_document(path: str) -> bool:
     *folders, name = path.split("/")
     if name.startswith(".git") or ".github" in folders:
         return True
-    if any(folder.lower() in _DOCUMENT_FOLDERS for folder in folders):
+    if any(folder.lower() in DOCUMENT_FOLDERS for folder in folders):
         # Only a site that is built with JavaScript has code of its own there.
         return not re.search(r"\.(?:[cm]?[jt]sx?|vue|svelte)$|^package\.json$", name)
     return _DOCUMENT.fullmatch(name) is not None and not is_manifest(path) and name != "CMakeLists.txt"

@@ -8,7 +8,7 @@ from functools import lru_cache
 
 from bot.toolchains.checks import Check, Proposal, list_named_checks
 from bot.toolchains.project_command import Command, ProjectCommand
-from bot.toolchains.project_folders import enter_folder, is_project_folder, list_project_folders
+from bot.toolchains.project_folders import DOCUMENT_FOLDERS, enter_folder, is_project_folder, list_project_folders
 from bot.toolchains.python.pytest_command import list_test_files
 from bot.toolchains.suites.task_files import TASK_FILE_NAMES, list_tasks
 from bot.toolchains.table import ALL_TOOLCHAINS, is_manifest
@@ -73,7 +73,9 @@ def list_task_checks(files: ProjectFiles, has_program: Callable[[str], bool]) ->
             # pre-commit reads only the settings in the root.
             if names and has_program(program) and not (folder and program == "pre-commit"):
                 for check in list_named_checks(start, names):
-                    yield check, ProjectCommand(check.words, folder, _IN_CI)
+                    # In a manual's folder, that task counts what is documented.
+                    if not (check.words[-1] == "coverage" and posixpath.basename(folder) in DOCUMENT_FOLDERS):
+                        yield check, ProjectCommand(check.words, folder, _IN_CI)
 
 
 def _list_folders(files: ProjectFiles) -> list[str]:

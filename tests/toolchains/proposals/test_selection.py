@@ -100,6 +100,7 @@ def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
     [
         ({"Makefile": "lint:\r\n\t./style\r\ntest:\r\n\t./run\r\nclean:\r\n\trm a\r\n"}, "make test; make lint"),
         ({"Makefile": "\ufefftest:\n\t./run\n"}, "make test"),
+        ({"Makefile": "coverage:\n\t./run\n", "docs/Makefile": "coverage:\n\tsphinx-build\n"}, "make coverage"),
         ({"justfile": "test *words:\n    ./run\nlint file:\n    ./style\n"}, "just test"),
         ({"Taskfile.yml": "tasks: {build: [cc a.c], lint: {internal: true, cmds: [./style]}}"}, "task build"),
         (
