@@ -59,8 +59,8 @@ class ReadOnlyGitHub:
         """The ``date`` header of GitHub's last answer."""
         self.blocked_repositories: set[RepoName] = set()
         """The casefolded names of the repositories that GitHub has blocked, as far as its answers have shown."""
-        self.failing_repositories: dict[RepoName, int] = {}
-        """The casefolded names of the repositories that were given up, each with GitHub's last status."""
+        self.failing_repositories: dict[RepoName, str] = {}
+        """The casefolded names of the repositories that were given up, each with how GitHub failed."""
         self.dispensable_repositories: set[RepoName] = set()
         """The casefolded names of the repositories of which a few may be given up without ending the scan."""
         self._failure: ScanInterrupted | None = None
@@ -95,10 +95,12 @@ class ReadOnlyGitHub:
                 return self._validate_answer(outcome)
             elif pause is not None:
                 await asyncio.sleep(pause)
+        failure = str(outcome.status) if isinstance(outcome, GitHubAnswer) else outcome.reason
+        has_reached_github = isinstance(outcome, GitHubAnswer) or outcome.sent
+        if repository and has_reached_github and self._may_give_up(repository):
+            self.failing_repositories[repository] = failure
+            return _GIVEN_UP
         if isinstance(outcome, GitHubAnswer):
-            if repository and self._may_give_up(repository):
-                self.failing_repositories[repository] = outcome.status
-                return _GIVEN_UP
             raise ScanInterrupted(f"GitHub answers {outcome.status}: run the scan again later")
         if has_remedy(outcome.reason):
             raise ScanInterrupted(f"No answer from {self._host}: {outcome.reason}")

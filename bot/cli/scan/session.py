@@ -169,8 +169,8 @@ class ScanSession:
     def describe_blocked(self) -> list[str]:
         """Return a note for each repository that GitHub has blocked, or keeps failing for."""
         return [
-            f"GitHub keeps answering {status} for {name}, so it is left out for now. The running bot tries it again."
-            if (status := self.github.failing_repositories.get(name.casefold()))
+            f"GitHub keeps failing for {name} ({failure}), so it is left out for now. The running bot tries it again."
+            if (failure := self.github.failing_repositories.get(name.casefold()))
             else f"GitHub has blocked {name}, so it was not read. Its page on GitHub says why."
             for name in (repository.snapshot.name for repository in self.blocked)
         ]

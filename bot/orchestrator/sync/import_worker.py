@@ -148,6 +148,8 @@ class ImportWorker:
         for cause in context.state.waiting_causes:
             self.track_cause(cause)
         self._active_installations: set[InstallationId] = set()
+        self._sleepers: dict[InstallationId, WakeSignal] = {}
+        """For each installation whose import keeps failing, the signal that ends its wait for the next try."""
         self._progress: dict[tuple[RepoId, Index], _ImportProgress] = {}
         self._first_refused_at: dict[str, Instant] = {}
         self._missing_list_notices: set[str] = set()
@@ -167,6 +169,8 @@ class ImportWorker:
                     # Register the first import at once, since updates on GitHub must wait for it.
                     first_import = self._register_next_import(installation)
                     self.context.scheduler.start(self._run_installation_imports(installation, first_import))
+                elif installation in self._sleepers and self._has_untried_import(installation):
+                    self._sleepers[installation].set()
             retry_times = (progress.again for progress in self._progress.values())
             future_retry_times = (retry_at for retry_at in retry_times if self.context.now < retry_at < NEVER)
             await self._wake_up.wait(min(future_retry_times, default=None))
@@ -182,7 +186,7 @@ class ImportWorker:
             except Outage as outage:
                 del self._running_imports[installation]
                 freshness.note_import_failed(repo, start_index, str(outage))
-                await self._back_off(repo, current.progress, str(outage))
+                await self._back_off(installation, repo, current.progress, str(outage))
             except Exception as error:  # noqa: BLE001 whatever it is, the other imports go on
                 del self._running_imports[installation]
                 park_failed_work(self.context, error, "importing", repo=repo)
@@ -276,13 +280,25 @@ class ImportWorker:
         """Return the name under which a refused list appears in notices."""
         return f"import of {list_name} for {self.context.state.repositories[repo].snapshot.name.owner}"
 
-    async def _back_off(self, repo: RepoId, progress: _ImportProgress, reason: str) -> None:
-        """Record that the import of ``repo`` is delayed by an outage, and sleep until its retry is due."""
+    async def _back_off(
+        self, installation: InstallationId, repo: RepoId, progress: _ImportProgress, reason: str
+    ) -> None:
+        """Record that the import of ``repo`` is delayed by an outage, and sleep until its retry or a new import."""
         self._notify_progress()
         name = f"import of {self.context.state.repositories[repo].snapshot.name}"
         retry_at = self.context.postpone_work(format_import_name(repo), reason, progress.failures, name)
         progress.failures += 1
-        await self.context.wait_for_retry(retry_at)
+        if progress.failures <= MAX_FAILURES_WITH_PRIORITY:
+            await self.context.wait_for_retry(retry_at)
+        elif not self._has_untried_import(installation):
+            self._sleepers[installation] = WakeSignal(self.context.scheduler)
+            await self.context.contact.wait_or_reconnect(self._sleepers[installation], retry_at)
+            del self._sleepers[installation]
+
+    def _has_untried_import(self, installation: InstallationId) -> bool:
+        state = self.context.state
+        untried = (repo for repo, since in state.imports.items() if (repo, since) not in self._progress)
+        return any(self._get_installation(repo) == installation and not state.is_out_of_reach(repo) for repo in untried)
 
     def _notify_progress(self) -> None:
         """Wake the paused imports, and call ``on_progress``."""

@@ -251,11 +251,19 @@ def test_init_with_invalid_input_prints_error_and_writes_no_policy(
     assert (FILE.exists(), SETTINGS.exists()) == (False, False)
 
 
-def test_init_names_a_failing_repository_and_leaves_it_to_the_bot(run: InProcessCli, hub: MockedGitHub) -> None:
-    hub.trouble = override_urls_containing("/repos/octo/web", BAD_GATEWAY)
+def time_out_for_web(request: httpx.Request) -> None:
+    if "/repos/octo/web" in str(request.url):
+        raise httpx.ReadTimeout("", request=request)
+
+
+@pytest.mark.parametrize("trouble", [override_urls_containing("/repos/octo/web", BAD_GATEWAY), time_out_for_web])
+def test_init_names_a_failing_repository_and_leaves_it_to_the_bot(
+    run: InProcessCli, hub: MockedGitHub, trouble
+) -> None:
+    hub.trouble = trouble
 
     told = run(*OCTO)
-    assert (told.code, "GitHub keeps answering 502 for octo/web" in told.out) == (0, True), told
+    assert (told.code, "GitHub keeps failing for octo/web" in told.out) == (0, True), told
 
     with open_ledger_view({"ECOS_DATA_DIR": ".ecos"}) as ledger:
         web = ledger.state.repos_by_name[WEB]

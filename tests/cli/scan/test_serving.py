@@ -269,3 +269,20 @@ async def test_scan_in_another_folder_lists_pending_proposals_of_the_installatio
     assert "proposal" not in await list_rules(ECOS_DATA_DIR="other")
     refused = await asyncio.to_thread(run, "track", "api#1")
     assert f"no bot runs in {installation}: start it with `ecos up`" in refused.err
+
+
+@pytest.mark.long
+async def test_server_finds_links_from_closed_items_into_a_repository_that_the_set_up_skipped(
+    town: LiveSandbox, run: InProcessCli, tmp_path: Path
+) -> None:
+    (tmp_path / "here/ecosystem.yml").unlink()
+    unheard(town, acts.EditIssue("anna", API, 8, body="Part of web#3"), acts.Comment("anna", API, 8, "Needs web#2"))
+    town.world.faults = faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "GET", "/repos/octo/web", 99),))
+    told = await asyncio.to_thread(run, "init", "--owner", "octo", "--yes", GH_TOKEN=ANNA)
+    assert "keeps failing for octo/web" in told.out, told
+    town.world.faults = faults.NO_FAULTS
+
+    links = await served(town)
+
+    assert "api#8 part-of web#3" in links
+    assert links == await served(town, ECOS_DATA_DIR="fresh")

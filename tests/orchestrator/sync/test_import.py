@@ -488,3 +488,18 @@ def test_parked_import_ended_event_is_not_logged_again(monkeypatch: pytest.Monke
 
 def received(harness: ReplicaHarness) -> list[Received]:
     return [payload for payload in harness.list_payloads() if isinstance(payload, Received)]
+
+
+def test_new_import_does_not_wait_for_the_retry_of_one_that_keeps_failing() -> None:
+    failing = RepoName("gerivdb", "FLUENCE")
+    rule = Rule(ErrorStatus(502), method="GET", path="/FLUENCE/issues$", times=1_000)
+    harness = ReplicaHarness(plan=FaultPlan(rules=(rule,)), store=build_store_with_history(2))
+    harness.act(acts.ChooseRepositories("anna", "gerivdb", (failing,)))
+    while asked(harness, "/FLUENCE/issues") < 9:
+        harness.step()
+
+    harness.act(acts.ChooseRepositories("anna", "gerivdb", (failing, WAZAA)))
+    harness.wait(20_000)
+
+    assert harness.get_item_id("WAZAA#29") in harness.state.items
+    assert asked(harness, "/FLUENCE/issues") <= 10
