@@ -286,3 +286,9 @@ def test_exemption_of_another_young_release_is_shown_as_an_ordinary_package():
 
     assert changes == {("a", "1.0.0", False), ("a", "2.0.0", False)}
     assert get_toolchain("pnpm").moves_only_pins(before, after, ["lib"])
+
+
+@pytest.mark.parametrize(("wanted", "pin_count"), [("^1.0.0", 1), ("^2.1.0", 1), ("^10.0.0", 0)])
+def test_private_application_does_not_stand_in_for_a_package_of_its_name(wanted, pin_count):
+    files = build_files({"package.json": '{"name": "lib", "version": "2.0.0", "private": true}'})
+    assert len(find_pins(build_files(depend_on(wanted)), Library("acme/lib", files))) == pin_count

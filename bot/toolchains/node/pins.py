@@ -39,8 +39,20 @@ def find_package_pins(
             pins[name] = Pin(toolchain, name, PinKind.COMMIT, commit, read_ref(specifier), read_folder(specifier))
         elif name in folders and is_range(specifier):
             version = next(filter(None, map(read_lowest_version, specifiers)), "")
-            pins[name] = Pin(toolchain, name, PinKind.RELEASE, version, folder=folders[name])
+            if folders[name] or not _is_namesake_of_root(version, library):
+                pins[name] = Pin(toolchain, name, PinKind.RELEASE, version, folder=folders[name])
     return list(pins.values())
+
+
+def _is_namesake_of_root(version: str, library: Library) -> bool:
+    """Return whether the root of ``library`` is private, and has not reached the major release of ``version``.
+
+    Neither is enough alone: a private root may be published from its build, and a release may set the version.
+    """
+    root = read_manifest(library.files)
+    own_major = get_text(root, "version").partition(".")[0] or "0"
+    major = version.partition(".")[0]
+    return bool(root.get("private")) and (len(major), major) > (len(own_major), own_major)
 
 
 def find_passed_on_pins(toolchain: str, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
