@@ -117,3 +117,18 @@ def test_one_step_proposes_an_issue_for_a_user_whose_first_was_dropped(by_commen
     warnings = desk.ask(ListMerge(desk.plan)).warnings
     assert [row.title for row in warnings] == ["Adapt to the new `DevTools`", "Work"]
     assert "ecos split" not in warnings[1].note
+
+
+@pytest.mark.guard
+def test_comment_merges_without_the_test_of_a_follower_only_once_the_thread_has_said_so():
+    desk = UserDesk("Extension")
+    desk.write("/ecos plan")
+    assert "ecos first tests `Extension`" in desk.read_last_comment()
+    without_commands = OfferedProfile(name="tester", kinds=("merge_test", "user_test"))
+    desk.ask(TakeJob(runner="laptop", profiles=(without_commands,)))
+
+    desk.write("/ecos merge")
+
+    assert ("Not checked: `Extension`" in desk.read_last_comment(), desk.list_merged()) == (True, [])
+    desk.write("/ecos merge")
+    assert len(desk.list_merged()) == 3

@@ -84,6 +84,7 @@ def list_finding_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId],
     """Return a key for each failure and gap of the named ``users``. A request covers only those that were shown."""
     named = [user for user in users if is_named(user.repo)]
     keys = {f"{user.repo}:failed:{user.failed_at}" for user in named if user.failed_at}
+    keys |= {f"{user.repo}:untested" for user in named if user.follows_branch and not (user.tester or user.failed_at)}
     return keys | {f"{user.repo}:{key}" for user in named if user.gap for key in user.gap.keys}
 
 

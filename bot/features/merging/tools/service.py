@@ -318,10 +318,8 @@ def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience
 
 def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
     """Return a key for each thing that the merge of ``pinned`` leaves unchecked, or goes ahead despite."""
-    followers = [user for user in pinned.outside_users if user.follows_branch and audience.can_name_repo(user.repo)]
-    untested = {f"{user.repo}:untested" for user in followers if not user.tester}
     own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
-    return untested.union(own_keys, list_finding_keys(followers, audience.can_name_repo))
+    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys)
 
 
 def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
