@@ -61,10 +61,10 @@ async def test_approval_covers_only_the_shown_paths_modes_and_blobs(tmp_path):
 
 
 async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(machine):
-    assert await machine.run_once(AGENT, attempts=1) == ["awaits-approval"]
+    assert await machine.run_once(AGENT, attempts=1, daily_attempts=1) == ["awaits-approval"]
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
     await approve(machine)
-    assert await machine.run_once(AGENT, attempts=1) == ["pull-request"]
+    assert await machine.run_once(AGENT, attempts=1, daily_attempts=1) == ["pull-request"]
     assert "started" not in [event.event for event in machine.events]
     listing = await machine.parts.bot.call(LIST, runs.List())
     assert (listing.runs[0].attempts, listing.profiles[0].attempts) == (1, 1)

@@ -25,6 +25,7 @@ from bot.state.feature_tables.attempts import (
     get_profile_account,
     get_usage_today,
 )
+from bot.state.feature_tables.held_workflows import find_approved_workflows
 from bot.state.feature_tables.repairs import RepairReason, find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
@@ -81,13 +82,16 @@ class ProfileBudget:
         """Whether an attempt, a job or a review runs, and so reserves a part of the daily limits."""
         return bool(self.account.running or self.running_reviews)
 
-    def find_runner_obstacle(self, runner: str) -> TurnCause | None:
-        """Return why ``runner`` may not start any attempt at all, or None if it may."""
+    def find_runner_obstacle(self, runner: str, item: IssueId | None = None) -> TurnCause | None:
+        """Return why ``runner`` may start no attempt, or None. The mere push of ``item`` is beyond daily limits."""
         if self.pause and self.pause.only is None:
             return TurnCause.PAUSED
         if self.find_backoff(runner, None):
             return TurnCause.BACKOFF
-        return self._find_reached_daily_limit()
+        held = find_approved_workflows(item, self.state) if item else None
+        run = AGENT_RUNS.of(self.state).get(item) if item else None
+        needs_only_push = held and held.runner == runner and run and run.waits_for_publishing
+        return None if needs_only_push else self._find_reached_daily_limit()
 
     def find_job_obstacle(self) -> TurnCause | None:
         """Return why the agent may not start for a job that counts as an attempt, or None."""
@@ -191,10 +195,18 @@ class ProfileBudget:
 
         The attempt is a new one, or the running attempt ``own_booking`` if that is given.
         """
+        if self._is_push_without_agent(own_booking):
+            return 0, None
         time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
         if time and (share_end := self._find_end_of_time_share(run, own_booking)) is not None:
             time = min(time, share_end)
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
+
+    def _is_push_without_agent(self, booking: AttemptBooking | None) -> bool:
+        """Return whether a new attempt, or else ``booking``, passes a daily limit since it only pushes."""
+        if booking is None:
+            return self._find_reached_daily_limit() is not None
+        return booking.most_time == 0 and find_approved_workflows(booking.item, self.state) is not None
 
     def _find_end_of_time_share(self, run: Run, own_booking: AttemptBooking | None) -> int | None:
         """Return how much time an attempt should have reserved by now, or None without a daily limit."""

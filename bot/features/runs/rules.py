@@ -138,7 +138,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     budget = build_budget(profile, state, now, call.declared)
     is_repair = call.pull is not None
     is_slot_busy = any(other.slot == slot for other in budget.account.running)
-    if is_slot_busy or budget.find_runner_obstacle(call.runner):
+    if is_slot_busy or budget.find_runner_obstacle(call.runner, item):
         return EMPTY_DECISION
     if profile in call.chain[1:] and not fallbacks.has_free_slot(budget, call.runner):
         return EMPTY_DECISION

@@ -185,3 +185,17 @@ def test_repair_waits_for_its_approval_until_a_person_asks_for_something_else():
         assert harness.next().job is None
     harness.comment_and_settle("anna", harness.plan, APPROVE)
     assert harness.job().approved_workflows == digest_exact_diff(build_diff("No, use v6."))
+
+
+def test_daily_limit_lets_only_the_approved_push_begin_and_gives_no_agent_time():
+    harness = open_two_repositories()
+    harness.limit(daily_attempts=1)
+    hold(harness)
+    harness.comment_and_settle("anna", harness.plan, APPROVE)
+
+    push = harness.job()
+
+    assert (bool(push.approved_workflows), push.seconds_left, harness.next(2).job) == (True, 0, None)
+    assert harness.job().seconds_left == 0  # resumed
+    harness.end(push, AgentAttemptEnding.LIMIT)
+    assert harness.next().job is None

@@ -25,7 +25,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.held_workflows import find_unapproved_workflows
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
@@ -131,13 +131,15 @@ class IssueSelector:
 
         An issue whose last attempts showed a fault comes last, since the issue itself may be the cause.
         """
-        if self.checker.find_runner_obstacle():
+        find_obstacle = self.checker.find_runner_obstacle
+        is_limited = find_obstacle() is not None
+        if is_limited and all(map(find_obstacle, HELD_WORKFLOWS.of(self._state))):
             return None
         faulty_issues: dict[IssueId, Instant] = {}
         runs = AGENT_RUNS.of(self._state)
 
         def should_skip(item: IssueId) -> bool:
-            if item in tried or self.find_skip_reason(item):
+            if item in tried or (is_limited and find_obstacle(item)) or self.find_skip_reason(item):
                 return True
             last_attempts = runs[item].attempts[-2:] if item in runs else ()
             if self._has_shown_fault(last_attempts):

@@ -108,7 +108,7 @@ class StartTurnFinder:
         checker = self._get_checker(runner)
         budget = checker.budget
         obstacle = checker.find_issue_obstacle(issue, self._joint_runs.find_plan(issue), pull)
-        obstacle = obstacle or checker.find_runner_obstacle()
+        obstacle = obstacle or checker.find_runner_obstacle(issue)
         if obstacle is TurnCause.PAUSED and budget.pause and budget.pause.until:
             return TurnCause.BACKOFF
         if obstacle in DAILY_LIMITS and budget.is_busy:

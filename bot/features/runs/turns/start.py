@@ -35,9 +35,9 @@ class StartChecker:
         self.eligibility = Eligibility(state, runner, partial(find_text_obstacle, state, rights), issue_to_request)
         self._guard = StartGuard(self.budget, runner.name, self.closed_pull_count, runner.issue)
 
-    def find_runner_obstacle(self) -> TurnCause | None:
-        """Return why the runner starts nothing at all, or None."""
-        if obstacle := self.budget.find_runner_obstacle(self.runner.name):
+    def find_runner_obstacle(self, issue: IssueId | None = None) -> TurnCause | None:
+        """Return why the runner starts nothing, not even ``issue``, or None."""
+        if obstacle := self.budget.find_runner_obstacle(self.runner.name, issue):
             return obstacle
         return TurnCause.DISK if self.runner.lacks_disk_space else None
 
