@@ -43,6 +43,8 @@ class DraftFailed(Message):
     """The number of issues of a split that is refused because one proposal cannot hold them."""
     choice_problem: str = ""
     """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
+    choice_position: int = 0
+    """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
 
 
 @kind("draft-settled")

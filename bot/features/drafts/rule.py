@@ -204,6 +204,7 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
         purpose=draft.purpose,
         issue_count=report.issue_count,
         choice_problem=report.choice_problem,
+        choice_position=report.choice_position,
     )
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)

@@ -197,7 +197,12 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.choice_problem:
         is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
-        return texts.choice_refused(problem=message.choice_problem, most=MAX_CHOSEN_REPOSITORIES, is_public=is_public)
+        return texts.choice_refused(
+            problem=message.choice_problem,
+            position=message.choice_position,
+            most=MAX_CHOSEN_REPOSITORIES,
+            is_public=is_public,
+        )
     reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)

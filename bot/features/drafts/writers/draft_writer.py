@@ -20,9 +20,16 @@ class NoDraft(Exception):
     """Raised when a draft cannot be made. ``fault`` says why."""
 
     def __init__(
-        self, fault: CrewFault, trouble: str | None = None, issue_count: int = 0, choice_problem: str = ""
+        self,
+        fault: CrewFault,
+        trouble: str | None = None,
+        issue_count: int = 0,
+        *,
+        choice_problem: str = "",
+        choice_position: int = 0,
     ) -> None:
         self.choice_problem = choice_problem
+        self.choice_position = choice_position
         self.issue_count = issue_count
         self.fault = fault
         self.trouble = trouble
@@ -77,7 +84,12 @@ class DraftWriter(FeatureWorker):
             await self._write_draft(name)
         except NoDraft as no_draft:
             await self._end_draft_with_fault(
-                name, no_draft.fault, no_draft.trouble, no_draft.issue_count, choice_problem=no_draft.choice_problem
+                name,
+                no_draft.fault,
+                no_draft.trouble,
+                no_draft.issue_count,
+                choice_problem=no_draft.choice_problem,
+                choice_position=no_draft.choice_position,
             )
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
@@ -95,6 +107,7 @@ class DraftWriter(FeatureWorker):
         issue_count: int = 0,
         *,
         choice_problem: str = "",
+        choice_position: int = 0,
     ) -> None:
         draft = self._get_unwritten_draft(name)
         if draft is not None:
@@ -108,6 +121,7 @@ class DraftWriter(FeatureWorker):
                 fault=fault,
                 issue_count=issue_count,
                 choice_problem=choice_problem,
+                choice_position=choice_position,
             )
             await self._log_report(failure_report)
 

@@ -88,6 +88,12 @@ def split_repository_names(names: str) -> tuple[str, ...]:
     return tuple(filter(None, (word.strip("`'\"“”„«»‘’").rstrip(".!") for word in words)))
 
 
+def find_word_position(subject: str, values: Iterable[str]) -> int:
+    """Return which word of the values of ``--repository`` has ``subject``, counted from 1, or 0 if none does."""
+    words = enumerate(split_repository_names(" ".join(values).lower()), start=1)
+    return next((position for position, word in words if subject.lower() in (word, word.removeprefix("users:"))), 0)
+
+
 def has_only_names(selectors: Iterable[Selector]) -> bool:
     return all(selector.kind is SelectorKind.NAME for selector in selectors)
 

@@ -18,7 +18,7 @@ from bot.features.split.choice.rule import (
     choose_repositories,
     read_selectors,
 )
-from bot.features.split.choice.selectors import Selector, asks_for_users, has_only_names
+from bot.features.split.choice.selectors import Selector, asks_for_users, find_word_position, has_only_names
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
@@ -49,10 +49,12 @@ async def choose_for_draft(draft_id: DraftId, draft: Draft, brief: Brief, contex
     selectors = await context.run_in_thread(partial(read_selectors, given, text, _build_scope(draft.item, context)))
     if draft.is_plan and not given and has_only_names(selectors):
         return RepositoryChoice()
-    return await _choose(selectors, draft.item, context)
+    return await _choose(selectors, given, draft.item, context)
 
 
-async def _choose(selectors: Sequence[Selector], plan: IssueId, context: WorkerContext) -> RepositoryChoice:
+async def _choose(
+    selectors: Sequence[Selector], given: Sequence[str], plan: IssueId, context: WorkerContext
+) -> RepositoryChoice:
     if asks_for_users(selectors) and context.catch_up_on_uses:
         await context.catch_up_on_uses()
     try:
@@ -62,7 +64,8 @@ async def _choose(selectors: Sequence[Selector], plan: IssueId, context: WorkerC
         raise NoDraft(CrewFault.UNGROUNDED, str(outage), choice_problem="unlisted") from outage
     except ChoiceRefused as refusal:
         problem = "too-many" if isinstance(refusal, TooManyMatches) else "no-match"
-        raise NoDraft(CrewFault.UNGROUNDED, str(refusal), choice_problem=problem) from refusal
+        position = find_word_position(refusal.subject, given)
+        raise NoDraft(CrewFault.UNGROUNDED, str(refusal), choice_problem=problem, choice_position=position) from refusal
 
 
 def _read_option(value: Span | str, audience: Audience) -> str:
