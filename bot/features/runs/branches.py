@@ -8,9 +8,10 @@ from hashlib import sha256
 
 from bot.features.runs.arguments import JOINT_BRANCH_PREFIX
 from bot.github.feedback import MergeablePull
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, MEMBERS_BY_PLAN_AND_REPO, JointRunMember
 from bot.state.model import State
-from bot.vocabulary import IssueId
+from bot.state.visibility import may_readers_know
+from bot.vocabulary import IssueId, RepoId
 
 
 def get_head_branch_name(fetched: MergeablePull | None, pull: IssueId) -> str | None:
@@ -23,13 +24,19 @@ def get_head_branch_name(fetched: MergeablePull | None, pull: IssueId) -> str | 
     return fetched.head.ref if fetched.head.repo and fetched.head.repo.id == pull.repo else ""
 
 
-def build_joint_branch_name(plan: IssueId) -> str:
-    """Return the name of the first shared branch for the joint run of ``plan``.
+def build_joint_branch_name(plan: IssueId, repo: RepoId, state: State) -> str:
+    """Return the name of the first shared branch in ``repo`` for the joint run of ``plan``. One in use stays."""
+    numbered, unnumbered = _list_joint_branch_names(plan)
+    for member in MEMBERS_BY_PLAN_AND_REPO.find_rows((plan, repo), state).values():
+        if member.branch:
+            return numbered if member.branch.startswith(numbered) else unnumbered
+    return numbered if may_readers_know(state, plan.repo, repo) else unnumbered
 
-    A digest stands for the plan's repository, which may be private.
-    """
-    digest = sha256(f"{plan.repo}/{plan.number}".encode()).hexdigest()
-    return f"{JOINT_BRANCH_PREFIX}{plan.number}-{digest[:6]}"
+
+def _list_joint_branch_names(plan: IssueId) -> tuple[str, str]:
+    """Return the usual name, and that for readers who may not know of ``plan``."""
+    digest = sha256(f"{plan.repo}/{plan.number}".encode()).hexdigest()[:6]
+    return f"{JOINT_BRANCH_PREFIX}{plan.number}-{digest}", f"{JOINT_BRANCH_PREFIX}{digest}"
 
 
 def is_runner_branch(branch: str, item: IssueId, state: State) -> bool:
@@ -40,5 +47,5 @@ def is_runner_branch(branch: str, item: IssueId, state: State) -> bool:
 def is_branch_of_work(branch: str, item: IssueId, member: JointRunMember | None) -> bool:
     """Return whether ``branch`` is that of the joint run of ``member``, or without one, that of ``item`` alone."""
     if member:
-        return re.fullmatch(rf"{build_joint_branch_name(member.plan)}(-\d+)?", branch) is not None
+        return any(re.fullmatch(rf"{name}(-\d+)?", branch) for name in _list_joint_branch_names(member.plan))
     return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None

@@ -181,7 +181,7 @@ def decide_member_end(
     if member is None:
         return
     if is_joining:
-        branch = call.branch or build_joint_branch_name(member.plan)
+        branch = call.branch or build_joint_branch_name(member.plan, issue.repo, state)
         yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
         if member.needs_retest:
             yield build_retest_request(pull, str(call.token), state, now)

@@ -28,7 +28,7 @@ def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.J
     """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
     pull = find_open_pull(plan, issue.repo, caller.state)
     number = pull.number if pull else None
-    branch = build_joint_branch_name(plan)
+    branch = build_joint_branch_name(plan, issue.repo, caller.state)
     removals = (row for row in REMOVED_WORK.of(caller.state).values() if row.pull.repo == issue.repo)
     removed_commits = tuple(sorted(commit for row in removals for commit in row.commits))
     build_target = partial(types.JointBranchTarget, branch=branch, pull_request=number, removed_commits=removed_commits)
