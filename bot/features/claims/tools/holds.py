@@ -206,7 +206,9 @@ def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> Iss
         return None
     # An agent also calls an issue done if it finds the unpublished work of an earlier attempt.
     endings = {attempt.ending for attempt in run.attempts[:-1]}
-    return group.plan if run.is_scripted or endings <= _ENDINGS_WITHOUT_WORK else None
+    # In a batch nobody confirms the report, so even work from before a question must be ruled out.
+    may_have_work = bool(endings - _ENDINGS_WITHOUT_WORK or (batch and AgentAttemptEnding.ASKED in endings))
+    return None if may_have_work and not run.is_scripted else group.plan
 
 
 def _check_question(caller: Caller, item: IssueId, text: str) -> None:
