@@ -11,10 +11,12 @@ from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner.publishing.description import (
     Report,
+    render_joint_pull_footer,
     render_pull_description,
     render_update_comment,
 )
 from bot.runner.publishing.names import render_commit_subject, render_pull_title
+from bot.text.hidden_text import strip_hidden_text
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
@@ -171,3 +173,11 @@ def test_commit_subject_of_a_repair_names_the_reason_for_the_repair(
     reasons: tuple[str, ...], language: str, subject: str
 ) -> None:
     assert render_commit_subject(replace(job("Totals", language), turn=1, needs_repair=reasons)) == subject
+
+
+@pytest.mark.parametrize("language", ["en", "fr"])
+def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
+    task = job(language=language)
+    text = render_pull_description(task, Report(profile="fix", summary="Done.", is_script=True))
+    shown = strip_hidden_text(f"{text}\n\n{render_joint_pull_footer(task, '')}")
+    assert ("script `fix`" in shown, "agent" in shown, "plan" in shown) == (True, False, False)

@@ -60,7 +60,7 @@ def _format_event(event: RunnerEvent) -> str:
     description = {
         "claimed": f"attempt {event.attempt} begins" + (f", since {detail}" if detail else ""),
         "resumed": "its attempt is resumed",
-        "started": "the agent started",
+        "started": detail or "the agent started",
         "ended": detail,
     }[event.event]
     log_hint = (

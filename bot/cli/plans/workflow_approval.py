@@ -49,7 +49,7 @@ def _approve_workflows(environment: Mapping[str, str], plan: str, *, is_confirme
     if not diffs:
         raise UserMistake(f"no change of a workflow waits in {plan}: `ecos plan '{plan}'` shows where its work is")
     for diff in diffs:
-        print_safe_text(f"The agent's change for {', '.join(diff.issues)}:\n\n{diff.agent_diff}\n")
+        print_safe_text(f"The proposed change for {', '.join(diff.issues)}:\n\n{diff.agent_diff}\n")
     print_safe_text("A pushed workflow runs with the secrets of its repository.")
     if not (is_confirmed or has_terminal()):
         raise UserMistake("nothing was approved: run this on a terminal, or add --yes")

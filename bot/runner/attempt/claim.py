@@ -175,7 +175,8 @@ class AttemptClaim:
         self._heartbeat_requested.set()  # the bot charges a lost runner only if it knows that the agent started
         # A closed output is no fault of the agent: the next report raises it.
         with suppress(OSError):
-            self.report_event(RunnerEvent(event="started"))
+            detail = "the script started" if self._parts.profile.script else ""
+            self.report_event(RunnerEvent(event="started", detail=detail))
 
     def should_wait_for_cost(self) -> bool:
         """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""

@@ -166,6 +166,7 @@ def _build_report(
     ]
     return Report(
         profile=parts.profile.name,
+        is_script=parts.profile.script,
         summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
         tests=[*map(format_command, commands)],
         broke_off=evidence.broke_off,

@@ -70,6 +70,7 @@ class Report:
     only_in_workspace: bool = False
     commit: str = ""
     proof: CommitProof | None = None
+    is_script: bool = False
 
 
 def has_news(job: RunnerJob, report: Report) -> bool:
@@ -165,7 +166,7 @@ def render_update_comment(job: RunnerJob, report: Report) -> str:
     texts = _get_texts(job)
     return _join_blocks(
         texts.repair_broke_off() if report.broke_off else "",
-        _render_report(job, report, texts.updated_by(profile=report.profile)),
+        _render_report(job, report, texts.updated_by(profile=report.profile, is_script=report.is_script)),
     )
 
 
@@ -179,7 +180,7 @@ def render_pull_description(job: RunnerJob, report: Report, issue: str = "", tem
     while True:
         description = _join_blocks(
             texts.broke_off() if report.broke_off else "",
-            _render_report(job, report, texts.written_by(profile=report.profile), length),
+            _render_report(job, report, texts.written_by(profile=report.profile, is_script=report.is_script), length),
             _render_criteria(job, issue, length),
             _render_pull_template(template, ending, length),
             ending,
@@ -272,7 +273,7 @@ def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: in
     return _join_blocks(
         _render_section_heading(job),
         texts.broke_off() if report.broke_off else "",
-        _render_report(job, report, texts.section_by(profile=report.profile), length),
+        _render_report(job, report, texts.section_by(profile=report.profile, is_script=report.is_script), length),
         _render_criteria(job, issue, length),
         texts.issue_heading(),
     )
@@ -297,8 +298,9 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
     passing, with_old_failures = split_checking_commands(report.tests, commits[-1])
     excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
+    heading = texts.script_summary() if report.is_script else texts.summary()
     return _join_blocks(
-        _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary(),
+        _render_quote(heading, agent_report.summary, length) or texts.no_summary(),
         byline,
         render_report_marker(job, report),
         render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),

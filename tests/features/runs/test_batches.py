@@ -12,6 +12,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.arguments import ListMerge
 from bot.features.preflight.write_limit import check_write_limit
 from bot.features.runs import arguments as runs
+from bot.features.runs.comment.feature import render_run_comment
 from bot.features.runs.turn import TurnCause
 from bot.features.split.comment import parse_proposal
 from bot.features.split.editing import write_fields
@@ -82,6 +83,7 @@ def test_script_and_agent_take_only_their_own_issues():
 
     assert (job.item, harness.next(2).job) == ("gerivdb/shop-0#1", None)
     assert harness.end(job, AgentAttemptEnding.CRASHED).asked
+    assert "agent" not in render_run_comment(harness.get_item_id("shop-0#1"), view(harness))
     harness.act(acts.AddLabel("anna", RepoName("gerivdb", "shop-0"), 1, "agent-ready"))
     harness.tell("Do it by hand.", "shop-0#1")
     assert harness.next().job is None
@@ -103,6 +105,7 @@ def test_public_issue_hides_its_private_plan_and_merges_with_it():
     comments = [
         comment.body for item in ("shop-0#1", *harness.pulls.values()) for comment in harness.list_own_comments(item)
     ]
+    assert re.fullmatch(r"ecos/plan-[0-9a-f]{6}", jobs[0].joint.branch)
     assert "vault" not in repr((jobs, comments)).lower()
     assert harness.get_body("shop-0#1").rpartition("<!--")[0].strip() == "Add a security policy\n\n---\nFiled by ecos."
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
@@ -238,3 +241,20 @@ def test_issue_of_a_batch_waits_for_its_own_repository_or_else_for_all():
 @pytest.mark.parametrize(("issues", "minutes"), [(0, []), (22, []), (200, ["60"])])
 def test_approval_says_how_long_the_limit_on_writes_holds_a_plan_back(issues, minutes):
     assert [finding.detail for finding in check_write_limit(issues)] == minutes
+
+
+def test_issue_that_may_have_work_from_before_a_question_is_not_closed_as_unchanged():
+    harness = BatchHarness(2, is_script=False)
+    harness.approve()
+    for words in ("I wrote it. Is the address right?", "Already done: it is there."):
+        harness.tell("Go on.", "shop-0#1")
+        job = harness.job(issue="shop-0#1")
+        assert harness.call(PROFILE, Ask(job.item, words, job.token))["ok"]
+        harness.end(job, AgentAttemptEnding.ASKED)
+        harness.wait(MINUTE)
+
+    assert find_turn(harness, "shop-0#1").cause is TurnCause.QUESTION
+
+
+def test_refused_choice_says_which_word_matches_nothing():
+    assert "word 2 after `--repository`" in BatchHarness(2).tell("/ecos split --repository shop-0,users:sohp --no-plan")

@@ -67,16 +67,17 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
     return str(
         TEXTS[audience.language].run(
-            rows=[_render_attempt_row(attempt, audience) for attempt in run.attempts],
+            rows=[_render_attempt_row(attempt, audience, is_script=run.is_scripted) for attempt in run.attempts],
             earlier=run.attempts[0].number - 1,
             running=run.is_running,
             pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
+            is_script=run.is_scripted,
         )
     )
 
 
-def _render_attempt_row(attempt: AgentAttempt, audience: Audience) -> Markdown:
+def _render_attempt_row(attempt: AgentAttempt, audience: Audience, *, is_script: bool) -> Markdown:
     review_time = sum(review.time for review in attempt.reviews)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
@@ -87,6 +88,7 @@ def _render_attempt_row(attempt: AgentAttempt, audience: Audience) -> Markdown:
         review_time=_format_time(review_time) if review_time else "",
         ending=attempt.ending or "",
         broke_off=attempt.broke_off,
+        is_script=is_script,
     )
 
 
