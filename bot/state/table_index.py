@@ -1,7 +1,7 @@
 """Finds the rows of a feature's table by something other than their key, without a scan for each question."""
 
 from collections.abc import Callable, Hashable, Mapping
-from typing import Generic
+from typing import Generic, TypeVar
 
 from immutables import Map
 
@@ -10,24 +10,39 @@ from bot.state.table import Value
 from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId
 
+Derived = TypeVar("Derived")
+
+
+def derive_once(
+    table: FeatureTable[IssueId, Value], derive: Callable[[Mapping[IssueId, Value]], Derived]
+) -> Callable[[State], Derived]:
+    """Return a function that applies ``derive`` to a state's ``table``, and reuses the result until that changes."""
+    last: tuple[object, Derived] | None = None
+
+    def get_derived(state: State) -> Derived:
+        nonlocal last
+        rows = table.of(state)
+        known = last  # A thread that renders may replace it meanwhile.
+        if known and known[0] is rows:
+            return known[1]
+        derived = derive(rows)
+        if isinstance(rows, Map):  # Other kinds of table change in place, or live for one decision.
+            last = rows, derived
+        return derived
+
+    return get_derived
+
 
 class TableIndex(Generic[Value]):
-    """Groups the rows of ``table`` by ``get_group``. It keeps the groups of the last table that cannot change."""
+    """Groups the rows of ``table`` by ``get_group``."""
 
     def __init__(self, table: FeatureTable[IssueId, Value], get_group: Callable[[IssueId, Value], Hashable]) -> None:
-        self._table = table
         self._get_group = get_group
-        self._last: tuple[object, Mapping[Hashable, Mapping[IssueId, Value]]] = (None, {})
+        self._get_groups = derive_once(table, self._group_rows)
 
     def find_rows(self, group: Hashable, state: State) -> dict[IssueId, Value]:
         """Return the rows of ``group``, sorted by their items."""
-        rows = self._table.of(state)
-        last_rows, groups = self._last  # Threads that render share this, so it is read and replaced as one.
-        if rows is not last_rows:
-            groups = self._group_rows(rows)
-            if isinstance(rows, Map):
-                self._last = rows, groups
-        return dict(sorted(groups.get(group, {}).items()))
+        return dict(sorted(self._get_groups(state).get(group, {}).items()))
 
     def _group_rows(self, rows: Mapping[IssueId, Value]) -> dict[Hashable, dict[IssueId, Value]]:
         groups: dict[Hashable, dict[IssueId, Value]] = {}

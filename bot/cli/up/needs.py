@@ -101,7 +101,7 @@ class NeedsPrinter:
             ports = bot.calls.ports
             audience = Audience(state, ports.history.get_text, bot.settings.github_url, now=ports.now())
             live = bot.runs.collect_live_facts()
-            self._synced_repos |= self._find_up_to_date_repos()
+            self._synced_repos |= self._find_newly_synced_repos()
             lines = await asyncio.to_thread(self._tracker.describe_new_needs, audience, live, self._synced_repos)
             for line in lines:
                 print_with_time(f"Needs you: {line}")
@@ -111,14 +111,13 @@ class NeedsPrinter:
             is_message_coming = self._messenger.has_message()
             interval = MESSAGE_CHECK_INTERVAL_SECONDS if is_message_coming else MAX_CHECK_INTERVAL_SECONDS
             while bot.state is state and time.monotonic() < started_at + interval:
-                has_caught_up = self._find_up_to_date_repos() - self._synced_repos
-                if has_caught_up or bot.runs.collect_live_facts() != live:
+                if self._find_newly_synced_repos() or bot.runs.collect_live_facts() != live:
                     break
                 await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
-    def _find_up_to_date_repos(self) -> set[RepoId]:
+    def _find_newly_synced_repos(self) -> set[RepoId]:
         why_stale = self._bot.replica.freshness.explain_staleness
-        return {repo for repo in self._bot.state.repositories if not why_stale(repo)}
+        return {repo for repo in self._bot.state.repositories if repo not in self._synced_repos and not why_stale(repo)}
 
 
 def print_with_time(line: str) -> None:

@@ -1,5 +1,6 @@
 """The table of people's requests that ecos merge pull requests. ``features/merging`` writes it."""
 
+from collections.abc import Mapping
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
@@ -7,6 +8,7 @@ from bot.record.pins import PinTrial
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
+from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, PinKind, RepoId
 
@@ -270,6 +272,17 @@ MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest, whole=Tru
 """The last request to merge for each plan or pull request."""
 
 
+def _group_by_pull(requests: Mapping[IssueId, MergeRequest]) -> dict[IssueId, list[tuple[MergeRequest, PinnedPull]]]:
+    groups: dict[IssueId, list[tuple[MergeRequest, PinnedPull]]] = {}
+    for request in requests.values():
+        for pinned in request.pulls:
+            groups.setdefault(pinned.pull, []).append((request, pinned))
+    return groups
+
+
+_map_requests_by_pull = derive_once(MERGE_REQUESTS, _group_by_pull)
+
+
 def list_pulls_awaiting_merge(state: State) -> set[IssueId]:
     """Return the pull requests that a request is waiting to merge. A push to one of them would end that wait."""
     requests = MERGE_REQUESTS.of(state).values()
@@ -277,7 +290,7 @@ def list_pulls_awaiting_merge(state: State) -> set[IssueId]:
 
 
 def is_awaiting_merge(pull: IssueId, state: State) -> bool:
-    return pull in list_pulls_awaiting_merge(state)
+    return any(pinned.stage is MergeStage.WAITING for _, pinned in _map_requests_by_pull(state).get(pull, ()))
 
 
 def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
@@ -286,12 +299,7 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     The result is None if there is no request, or if the last one was cancelled. After a push, the reason for
     which the merge stopped may be gone, so the stage is then reported as ``NEW_COMMIT``.
     """
-    candidates = [
-        (request, pinned)
-        for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.pulls
-        if pinned.pull == pull
-    ]
+    candidates = _map_requests_by_pull(state).get(pull)
     if not candidates:
         return None
     request, pinned = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))

@@ -7,8 +7,8 @@ from bot.github.pacer import Pacer
 from bot.github.port import Call, NoAnswer
 from bot.vocabulary import Duration, InstallationId, Instant, IssueId
 
-LONGEST_PAUSE = Duration(5_000)
-"""How long a runner's request for work waits for its turn. With a longer wait, it takes other work."""
+LONGEST_PAUSE = Duration(2_500)
+"""How long a runner's request for work waits for its turn: half of its deadline. Else it takes other work."""
 RATE_LIMIT_REASON = "The other repositories wait for GitHub's rate limit, for an hour at most."
 
 

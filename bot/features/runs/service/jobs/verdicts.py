@@ -1,6 +1,7 @@
 """Finds the descriptions whose verdicts are outdated, after a person's push or an agent's reply."""
 
 from collections.abc import Iterator
+from functools import cache
 
 from bot.api.caller import Caller
 from bot.features.runs.limits import has_running_attempt
@@ -92,4 +93,9 @@ def _shows_verdict(text: str, verdict: IssueVerdict, language: Language) -> bool
 
 
 def _says_untested(text: str, language: Language) -> bool:
-    return f"\n- {word_reason(_UNTESTED, language).words}" in text
+    return _word_untested_line(language) in text
+
+
+@cache
+def _word_untested_line(language: Language) -> str:
+    return f"\n- {word_reason(_UNTESTED, language).words}"
