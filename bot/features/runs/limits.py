@@ -195,17 +195,17 @@ class ProfileBudget:
 
         The attempt is a new one, or the running attempt ``own_booking`` if that is given.
         """
-        if self._is_push_without_agent(own_booking):
+        if self._is_push_without_agent(run, own_booking):
             return 0, None
         time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
         if time and (share_end := self._find_end_of_time_share(run, own_booking)) is not None:
             time = min(time, share_end)
         return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
 
-    def _is_push_without_agent(self, booking: AttemptBooking | None) -> bool:
+    def _is_push_without_agent(self, run: Run, booking: AttemptBooking | None) -> bool:
         """Return whether a new attempt, or else ``booking``, passes a daily limit since it only pushes."""
         if booking is None:
-            return self._find_reached_daily_limit() is not None
+            return run.waits_for_publishing and self._find_reached_daily_limit() is not None
         return booking.most_time == 0 and find_approved_workflows(booking.item, self.state) is not None
 
     def _find_end_of_time_share(self, run: Run, own_booking: AttemptBooking | None) -> int | None:
