@@ -68,7 +68,8 @@ def test_users_without_a_pull_request_are_outside_and_a_pin_ends_the_chain():
         return {NAMES[user.repo]: user.follows_branch for user in list_users(desk, *pulls)}
 
     assert map_followers() == {"app": True, "site": True, "other": False}
-    assert map_followers(pin(), pin(APP)) == {"site": True, "other": False}
+    assert map_followers(pin(dependents=(APP,)), pin(APP)) == {"site": True, "other": False}
+    assert map_followers(pin(), pin(APP), pin(OTHER)) == {"app": True, "site": True}
     assert map_followers(pin(is_for_side_branch=True)) == {}
     add_use(desk, APP, LIB, follows=False)
     change_repository(desk, OTHER, archived=True)

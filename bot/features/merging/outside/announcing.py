@@ -25,7 +25,7 @@ def add_outside_users(
     is_named: Callable[[RepoId], bool],
     own_offers: Sequence[MergeTestOffer] = (),
 ) -> tuple[PinnedPull, ...]:
-    """Return ``pulls`` with the users of their repositories that none of them changes.
+    """Return ``pulls`` with the users of their repositories that none of them adapts.
 
     ``is_named`` says whether the list may name a repository. ``own_offers`` are those of the command that asks.
     """
@@ -41,9 +41,12 @@ def add_outside_users(
 
     def add_users(pinned: PinnedPull) -> PinnedPull:
         followers = find_followers(pinned.pull.repo, uses)
+        # A pull request that does not depend on the library's was not tested with it, and may stop after its merge.
+        adapted = {pull.repo for own in pulls if own.pull.repo == pinned.pull.repo for pull in own.dependents}
+        covered = inside - (followers - adapted)
         users = tuple(
             describe_follower(repo, pinned) if repo in followers else OutsideUser(repo)
-            for repo in list_outside_users(pinned.pull.repo, inside, uses, state)
+            for repo in list_outside_users(pinned.pull.repo, covered, uses, state)
         )
         return replace(pinned, outside_users=users)
 
