@@ -98,3 +98,32 @@ async def test_private_plan_is_merged_in_a_public_repository_that_learns_nothing
         assert all("policy" in lab.files(name) for name in ("vault", "web"))
         public = [(lab.issue(item), lab.comments(item)) for item in ("shop/web#1", "shop/web#2")]
         assert "vault" not in repr(public)
+
+
+@pytest.mark.anyio
+@pytest.mark.long
+async def test_review_names_a_scripts_equal_diffs_once_and_the_repository_without_a_change(tmp_path):
+    names = ("api", "web", "odd", "done")
+    policy = {"share_code": [[f"shop/{name}" for name in names]]}
+    async with open_machine(tmp_path, shop(*names, policy=policy)) as machine:
+        lab = machine.lab
+        lab.person.merges = False
+        plan = lab.open("api", "Add a policy")
+
+        async def say(command):
+            lab.skip(2_000)
+            lab.comment(plan, command)
+            await lab.stage.rest()
+
+        await say(f"/ecos split --repository all --script {PROFILE}")
+        await say("/ecos approve")
+        script = "case $PWD in */done) ;; */odd) echo 1 > policy; chmod +x policy ;; *) echo 1 > policy ;; esac"
+        machine.configure(script=True, command=("sh", "-c", script), test=())
+        for _ in range(4):
+            await AgentRunner(machine.parts, Next(PROFILE, "laptop", is_script=True), once=True).run()
+            await lab.stage.rest()
+        await say("/ecos plan")
+
+        thread = "".join(lab.comments(plan))
+        for words in ("One by one: [odd", "whose diff is the same in 1 more", "**Needed no change:** [done"):
+            assert words in thread
