@@ -13,6 +13,7 @@ from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PathProblem
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.jobs import head_merger
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.jobs.pull_head import fetch_pull_head
 from bot.runner.libraries.stand_ins import PinnedSibling
@@ -94,7 +95,7 @@ async def run_merge_test(session, monkeypatch, heads=(1,), **order):
     async def try_merge(workspaces, base, commits):
         return {"base": "work", "merged": "planned"}[base.commit] if commits else base.commit
 
-    monkeypatch.setattr(merge_test, "try_merge", try_merge)
+    monkeypatch.setattr(head_merger, "try_merge", try_merge)
     pulls = tuple(PullHead(repository_id=number, number=2, commit="head") for number in heads)
     order = {"base": "main", "issues": (), "pinned_libraries": (), "order": 1} | order
     await session.run(merge_test, MergeTestJob(**PULL, heads=pulls, **order))
