@@ -159,3 +159,10 @@ def test_sentence_is_not_filed_again_although_no_webhook_has_brought_its_issue(m
 
     (issue,) = RUN_REQUESTS.of(harness.state)
     assert (issue in harness.state.items) == is_read
+
+
+def test_box_names_an_exception_that_is_no_repository_and_keeps_it_as_typed():
+    anna = Visitor(AgentHarness(), "anna")
+
+    assert "leaves none out: tests" in anna.post(ROUTE, text="add a licence everywhere except in tests").text
+    assert "all except blgo, x" in anna.post(ROUTE, text="add a licence", repositories="all except blgo, x").text

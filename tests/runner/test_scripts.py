@@ -5,22 +5,27 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.up.agent import parse_agent_choice
+from bot.dashboard.starting.command_rows import list_repository_rows
 from bot.errors import Misconfigured
-from bot.features.runs.arguments import Next
+from bot.features.preflight.report import PlannedAgent, PlannedCommands, Preflight
+from bot.features.preflight.texts import describe_settings
+from bot.features.runs.arguments import Next, ProfileLimits
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import load_profile, require_script
+from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.slots import AgentRunner
-from bot.vocabulary import RepoName, Visibility
+from bot.vocabulary import Language, RepoName, Visibility
 from tests.runner.machine import open_machine
 
 
-def load_script(folder, agent=None, **script):
-    file = folder / "profiles.yml"
+def define_script(folder, agent=None, **script):
+    file = folder / "ecos/profiles.yml"
+    file.parent.mkdir(exist_ok=True)
     profiles = {"kilo": {"test": ["check"], **(agent or {})}, "fix": {"command": ["fix"], "script": True, **script}}
     file.write_text(json.dumps(profiles), "utf-8")
-    return require_script(load_profile("fix", file, {"ECOS_AGENT": "kilo", "ECOS_REVIEWER": "kilo"}))
+    return load_script("fix", {"XDG_CONFIG_HOME": str(folder), "ECOS_AGENT": "kilo", "ECOS_REVIEWER": "kilo"})
 
 
 @pytest.mark.parametrize(
@@ -33,15 +38,15 @@ def load_script(folder, agent=None, **script):
 )
 def test_script_and_agent_do_not_take_each_others_place(tmp_path, keys, error):
     with pytest.raises(Misconfigured, match=error):
-        load_script(tmp_path, **keys)
+        define_script(tmp_path, **keys)
 
 
 def test_script_gets_the_agents_tests_unless_they_would_leave_their_wrapper(tmp_path):
-    script = load_script(tmp_path)
+    script = define_script(tmp_path)
 
     assert script.test_commands_for("shop/api")
     assert (script.reviewer_profile, "planning" in offer_profile(script).kinds) == (None, False)
-    assert not load_script(tmp_path, {"wrapper": ["box"]}).test_commands_for("shop/api")
+    assert not define_script(tmp_path, {"wrapper": ["box"]}).test_commands_for("shop/api")
 
 
 @pytest.mark.anyio
@@ -127,3 +132,23 @@ async def test_review_names_a_scripts_equal_diffs_once_and_the_repository_withou
         thread = "".join(lab.comments(plan))
         for words in ("One by one: [odd", "whose diff is the same in 1 more", "**Needed no change:** [done"):
             assert words in thread
+        async with lab.command("plan", plan) as review:
+            assert "The agent says" not in (await review)[1]
+
+
+def test_script_is_refused_as_the_agent_of_ecos_up(tmp_path):
+    define_script(tmp_path)
+
+    with pytest.raises(Misconfigured, match="--script fix"):
+        parse_agent_choice("fix", {"XDG_CONFIG_HOME": str(tmp_path)})
+
+
+def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
+    preflight = Preflight(
+        agents=(PlannedAgent("fix", ProfileLimits(attempts=3), is_connected=True),),
+        commands=(PlannedCommands("fix", "shop/api", (), ()),),
+        scripts=("fix",),
+    )
+
+    assert "Script fix, with these limits: 1 attempt per issue." in describe_settings(preflight)
+    assert not list_repository_rows(preflight, (), (), Language.ENGLISH, can_edit=True)[0].can_search

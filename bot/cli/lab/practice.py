@@ -22,7 +22,13 @@ from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
 from bot.config.installation import IN_AGENT_RUN_VARIABLE
-from bot.config.variables import DEMO_CONFIG_VARIABLE, KEEP_AWAKE_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
+from bot.config.variables import (
+    DEMO_CONFIG_VARIABLE,
+    KEEP_AWAKE_VARIABLE,
+    NO_AGENT,
+    PLANNER_VARIABLE,
+    REVIEWER_VARIABLE,
+)
 from bot.crews.settings import EXTRACTIVE
 from bot.errors import Misconfigured
 from bot.lab.demo.run import open_sandbox
@@ -36,6 +42,7 @@ from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedReposito
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
+from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS, has_terminal
@@ -80,12 +87,22 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
             agent = PROFILE
             variables |= install_profile(build_profile(example, OWNER, folder), folder)
             variables |= {PLANNER_VARIABLE: PROFILE, REVIEWER_VARIABLE: PROFILE}
+        elif agent and _is_script(agent, terminal):
+            print_safe_text(f"{agent} is a script, so no agent works here. Use `ecos split SENTENCE --script {agent}`.")
+            agent = NO_AGENT
+        elif agent == NO_AGENT:
+            raise Misconfigured(_NO_AGENT_ERROR)
         elif agent or find_installed_agents(terminal.environment):
             print_safe_text(_COST_WARNING)
         else:
             raise Misconfigured(_NO_AGENT_ERROR)
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones else example["sentence"])
+
+
+def _is_script(name: str, terminal: Terminal) -> bool:
+    profile = load_profiles(None, terminal.environment).get(name.casefold())
+    return profile is not None and profile.script
 
 
 def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) -> None:
@@ -97,10 +114,11 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
     chosen_agent = prepare_start(terminal, options, agent, None)
-    if chosen_agent is None:
+    if chosen_agent is None and agent != NO_AGENT:
         raise Misconfigured(_NO_AGENT_ERROR)
     # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
-    terminal.environment = {PLANNER_VARIABLE: chosen_agent, REVIEWER_VARIABLE: chosen_agent, **environment}
+    helper = chosen_agent or NO_AGENT
+    terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}
     if sentence:
         print_safe_text(f"\nType this into the dashboard's box: {sentence}")
     # Other terminals do not read the settings of a demo, and `ecos merge` needs the policy to turn merging on.

@@ -55,6 +55,7 @@ class _ProposedSplit:
     """What those issues will wait for outside their plan."""
     fault: CrewFault | None
     """Why no agent or model wrote the proposal."""
+    scripts: Sequence[str]
 
 
 def approve_draft(
@@ -78,6 +79,10 @@ def approve_draft(
     if split is None:
         return send_approval(environment, words)
     read_bot_address(environment)  # raises if no bot runs, before anything is asked
+    for script in split.scripts:
+        from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long
+
+        check_script(environment, script)
     shows_checks = not (wants_json() or environment.get("ECOS_TOKEN"))
     is_person = shows_checks and has_terminal()
     if shows_checks and split.issues:
@@ -152,6 +157,7 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
             issues=tuple(f"  {issue.repository}: {collapse_whitespace(issue.title)}" for issue in issues),
             waits=describe_proposed_waits(text, draft.item, audience),
             fault=draft.fault,
+            scripts=sorted({issue.script for issue in issues if issue.script}),
         )
 
 

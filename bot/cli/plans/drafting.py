@@ -45,6 +45,7 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
 from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
+from bot.system.terminal import get_program_name
 from bot.text.escape import quote_as_code
 from bot.text.section import find_section, strip_sections
 from bot.vocabulary import DraftId, Language
@@ -81,7 +82,8 @@ def send_to_running_bot(environment: Mapping[str, str], words: Sequence[str]) ->
 
 def show_reply(reply: CommandReply) -> None:
     if "draft" not in reply:
-        show_markdown(reply["message"] or "Done.")  # In a thread, a reaction says that.
+        text = reply["message"] or "Done."  # In a thread, a reaction says that.
+        show_markdown(text.replace(". `/ecos drafts`", f". `{get_program_name()} drafts`"))
     elif reply.get("waiting"):
         print_safe_text(reply["message"], err=True)
     else:

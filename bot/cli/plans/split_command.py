@@ -5,14 +5,13 @@ from collections.abc import Callable, Mapping, Sequence
 import click
 
 from bot.cli.operations import show_and_get_exit_code
-from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.drafting import parse_command_words, show_reply
 from bot.cli.plans.file_argument import is_file_argument, refuse_mistyped_name
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
-from bot.errors import Misconfigured, UserMistake
+from bot.errors import UserMistake
 from bot.features.split.choice.selectors import split_repository_names
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -71,7 +70,9 @@ def run_split(
         split_repository_names(",".join(repositories)), agent.lower(), yes, not (no_plan or script), script.lower()
     )
     if script:
-        _check_script(environment, options.script)
+        from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long
+
+        check_script(environment, options.script)
     is_one_word = len(words[0].split()) == 1
     is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
     if not options.is_plan and (agent or not is_item):
@@ -101,21 +102,6 @@ def run_split(
         return split_item(environment, (*words, *choice, *options.last_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), show_reply)
-
-
-def _check_script(environment: Mapping[str, str], name: str) -> None:
-    """Refuse what can be no profile's name, and warn if this machine lacks the script. A runner may be elsewhere."""
-    from bot.runner.agents.profiles import load_profile, require_script  # noqa: PLC0415 it takes long
-
-    if not AGENT_NAME_PATTERN.fullmatch(name):
-        raise UserMistake(
-            "Nothing was written: --script needs the name of a profile that has `script: true`, not a path. "
-            "See docs/reference/profiles.md#scripts"
-        )
-    try:
-        require_script(load_profile(name, None, environment))
-    except Misconfigured as error:
-        print_safe_text(f"Warning: this machine cannot run {name}: {error}", err=True)
 
 
 def _require_only_sentence(words: Sequence[str], agent: str) -> None:

@@ -126,6 +126,9 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     yield f"Repositories: {', '.join(preview.repositories)}"
     for group in preview.left_out:
         yield f"Left out, {_LEFT_OUT_REASONS[group.reason]}: {group.shown_names}"
+    if preview.unmatched_exceptions:
+        words = ", ".join(preview.unmatched_exceptions)
+        yield f"Warning: This exception names no repository, so it leaves none out: {words}"
     if preview.without_users:
         yield f"ecos knows no repository that uses {', '.join(preview.without_users)}. If one does, add it by name."
     if preview.is_plan:
@@ -163,6 +166,12 @@ def _report_repetition(
     if draft:
         paragraphs.append(describe_proposal_address(environment, draft))
         paragraphs.append(f"`ecos approve {draft}` accepts it, and `{command}` asks for a new one.")
+    elif not options.is_plan:
+        undo = shell_join((get_program_name(), "undo", "split", "from", item))
+        paragraphs.append(
+            f"Its issues keep their script or agent. To choose another, close the untouched ones with `{undo}`. "
+            f"`{command}` proposes an issue for each repository that has none."
+        )
     else:
         paragraphs.append(f"`{command}` proposes what it still lacks. To start anew, close it.")
     return {"ok": True, "message": "\n\n".join(paragraphs), "item": item}

@@ -56,6 +56,11 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
     name = answer.strip().casefold()
     if name != NO_AGENT:
         profile = load_profile(name, None, environment)
+        if profile.script:
+            raise Misconfigured(
+                f"{name} is a script, which `ecos up` starts by itself after a split with --script {name}. "
+                "As the agent, choose a coding agent, or none"
+            )
         check_git_version()
         _check_program(profile, environment)
     return name

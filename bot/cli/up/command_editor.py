@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.terminal import Terminal
+from bot.errors import Misconfigured
 from bot.features.preflight.report import CommandChange, CommandOffer
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
+from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
 from bot.vocabulary import RepoName
 
@@ -30,12 +32,24 @@ class LocalCommandEditor:
         async with self._saving:
             await asyncio.to_thread(save_change, change, locate_runner_folder(settings, None), settings)
 
+    async def has_script(self, name: str) -> bool:
+        return await asyncio.to_thread(_has_script, self._terminal, name)
+
     async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
         return _build_offer(self._terminal, await asyncio.to_thread(_fetch_proposals, self._terminal, repositories))
 
     async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:
         async with self._saving:
             return await asyncio.to_thread(_accept_offer, self._terminal, repositories, version)
+
+
+def _has_script(terminal: Terminal, name: str) -> bool:
+    settings = terminal.load_settings()
+    try:
+        load_local_script(name, locate_runner_folder(settings, None), settings)
+    except Misconfigured:
+        return False
+    return True
 
 
 def _accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:

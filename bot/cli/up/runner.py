@@ -9,7 +9,7 @@ from bot.cli.agents.run import open_side_runner, run_profile
 from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.runner.agents.profiles import load_profile, require_script
+from bot.runner.agents.profiles import load_profile, load_script
 from bot.runner.profiles.enrolment import enroll_profile
 
 
@@ -31,7 +31,7 @@ async def run_script(environment: Mapping[str, str], name: str) -> None:
 
     Raises Misconfigured, UserMistake or Outage.
     """
-    profile = require_script(await asyncio.to_thread(load_profile, name, None, environment))
+    profile = await asyncio.to_thread(load_script, name, environment)
     async with open_side_runner(environment, profile) as runner:
         task = asyncio.create_task(runner.run())
         try:

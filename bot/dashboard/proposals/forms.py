@@ -32,6 +32,7 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.drafts.proposal_editing import ProposalEditSubmitted
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
 from bot.features.split import comment
+from bot.features.split.comment import parse_proposal
 from bot.features.split.editing import ProposalFields, write_fields
 from bot.features.split.planner_choice import has_planner
 from bot.features.split.texts import SplitRefused
@@ -41,6 +42,7 @@ from bot.record.action import make_action_id
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.inbound import Actor, DashboardCommandSubmitted
 from bot.record.message import MistakeKind
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.text import Span
 from bot.system.tasks import wait_for
 from bot.vocabulary import DraftId, TextId
@@ -174,6 +176,7 @@ async def _approve_draft(form: _Submission) -> str:
         )
     await save_edited_commands(form.viewer, form.request)
     version = await _store_edits(form)
+    await _require_scripts(form, version)
     parts = form.request.parts
     plan = form.draft.item
     if form.typed.together is not None:
@@ -188,6 +191,17 @@ async def _approve_draft(form: _Submission) -> str:
     raise_if_refused(answers, plan, form.viewer)
     section = "masters" if plan in form.viewer.audience.work.masters else "issues"
     return f"/{section}/{format_item_path(form.viewer, plan)}"
+
+
+async def _require_scripts(form: _Submission, version: TextId) -> None:
+    """Refuse a script that ``ecos up`` lacks. A server cannot tell, and the approval refuses a malformed name."""
+    preflight = form.request.parts.preflight
+    if not (preflight and preflight.editor and form.draft.purpose is DraftPurpose.SPLIT):
+        return
+    for issue in parse_proposal(form.viewer.audience.words(version) or "").issues:
+        if AGENT_NAME_PATTERN.fullmatch(issue.script) and not await preflight.editor.has_script(issue.script):
+            text = message("Nothing was filed, since profiles.yml has no script of this name. Correct it.")
+            raise _Refused([Problem(text, issue.key)])
 
 
 async def _reject_draft(form: _Submission) -> str:

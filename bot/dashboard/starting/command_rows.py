@@ -65,6 +65,8 @@ class RepositoryRow:
     version: str
     can_edit: bool
     """Whether the page can save commands for this profile, which only that of ``ecos up`` can."""
+    can_search: bool
+    """Whether the profile is an agent, which can look for commands."""
     is_edited: bool = False
     profile_file: str
     search: SearchRow | None
@@ -96,6 +98,7 @@ def list_repository_rows(
             search=by_key.get((planned.profile, planned.repository)),
             addition=None if planned.is_remote else offers.get(planned.repository),
             can_edit=can_edit and not planned.is_remote,
+            can_search=planned.profile not in ("", *preflight.scripts),
             language=language,
         )
         for planned in (*preflight.commands, *unlisted)
@@ -118,6 +121,7 @@ def _build_row(
     search: SearchRow | None,
     addition: CommandOffer | None,
     can_edit: bool,
+    can_search: bool,
     language: Language,
 ) -> RepositoryRow:
     results = [
@@ -141,6 +145,7 @@ def _build_row(
         lines=planned.lines,
         version=planned.lines.compute_version(),
         can_edit=can_edit,
+        can_search=can_search,
         profile_file=planned.profile_file,
         search=search,
         addition=addition,

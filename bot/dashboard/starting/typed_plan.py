@@ -24,7 +24,7 @@ from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.plan_files.service.starting import start_without_plan
 from bot.features.plan_files.service.typed import prepare_typed_plan
 from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
-from bot.features.split.choice.selectors import split_repository_names
+from bot.features.split.choice.selectors import join_repository_names, split_repository_names
 from bot.features.split.names import can_file_issues
 from bot.github.writes.marker import hash_text
 from bot.record.draft import DraftPurpose
@@ -45,7 +45,8 @@ _REFUSAL_TEXTS = {
     FileRefusalReason.NO_PLAN: message("This does not look like a plan. Describe the work, in prose or in a list."),
     FileRefusalReason.NO_REPOSITORY: message("Which repositories are meant? Name them below."),
     FileRefusalReason.UNKNOWN_REPOSITORY: message(
-        "ecos can file issues in no repository of this name, or in several. Write it as OWNER/NAME:"
+        "ecos can file issues in no repository of this name, or in several. "
+        "Correct its spelling, or write it as OWNER/NAME:"
     ),
     FileRefusalReason.NO_MATCH: message(
         "This matches no repository that can get an issue. Archived ones and forks are left out. Change it below:"
@@ -171,7 +172,7 @@ def _show_box(
     known = (repo for repo in viewer.sees if can_file_issues(repo, state))
     data: TypedPlanPage = {
         "text": typed.text,
-        "repositories": ", ".join(preview.repositories if preview else typed.repositories),
+        "repositories": join_repository_names(preview.repositories if preview else typed.repositories),
         "known": sorted(str(state.repositories[repo].snapshot.name) for repo in known),
         "preview": preview,
         "is_plan": typed.is_plan,

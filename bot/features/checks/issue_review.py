@@ -26,6 +26,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.feature_tables.run_requests import find_script
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.vocabulary import IssueId, Language, TextId
@@ -68,9 +69,11 @@ def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
 
 
 def describe_needless_issues(plan: IssueId, audience: Audience) -> dict[IssueId, UnchangedIssue]:
-    """Describe the issues of ``plan`` that are done since their repositories needed no change."""
+    """Describe the issues of ``plan`` whose repositories needed no change. A script gives no reason."""
     return {
-        issue: UnchangedIssue(name_item(issue, audience), read_text(report.text, audience))
+        issue: UnchangedIssue(
+            name_item(issue, audience), "" if find_script(issue, audience.state) else read_text(report.text, audience)
+        )
         for issue in sorted(find_contained_work(plan, audience.work))
         if (report := find_accepted_no_change(issue, audience.state))
     }

@@ -42,6 +42,7 @@ from bot.features.merging.trial_texts import (
     PinReader,
 )
 from bot.features.runs.plan_review.report import describe_plan_review
+from bot.features.runs.texts import describe_awaited_push
 from bot.features.runs.turns.finder import TurnFinder
 from bot.features.runs.turns.live_facts import LiveFacts
 from bot.features.runs.turns.texts import describe_turn
@@ -53,7 +54,8 @@ from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.held_workflows import find_approved_workflows
+from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
@@ -177,6 +179,7 @@ def _describe_pull(
     is_untested = has_untested_commits(pull, head, state)
     is_stopped = step in explained.order.stopped
     stop = explain_stop(pull, explained, audience, language) if is_stopped else None
+    issues = _list_issues_of_pull(pull, audience)
     return PullReview(
         item=name_item(pull, audience),
         by=name_pull_maker(pull, state),
@@ -198,13 +201,11 @@ def _describe_pull(
         waits_for=[_describe_dependency(wait, audience) for wait in step.waits],
         unknown_dependencies=step.unread,
         changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
+        has_question=any(find_open_question(issue, state) for issue in issues),
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
         repairable=takes_remarks(pull, state),
-        issues=[
-            describe_issue(issue, pull, audience, language, has_untested_commits=is_untested)
-            for issue in _list_issues_of_pull(pull, audience)
-        ],
+        issues=[describe_issue(issue, pull, audience, language, has_untested_commits=is_untested) for issue in issues],
     )
 
 
@@ -252,13 +253,17 @@ def _describe_issue_without_pull(
     issue: IssueId, audience: Audience, language: Language, finder: TurnFinder
 ) -> MissingIssue:
     standing = audience.work.explain_status(issue)
-    reasons = (render_reason(reason, audience.render_short_name, language) for reason in standing.reasons)
+    reasons = [
+        strip_markdown(render_reason(reason, audience.render_short_name, language)) for reason in standing.reasons
+    ]
+    if not reasons and find_approved_workflows(issue, audience.state):
+        reasons = [describe_awaited_push(language)]
     agent_run = AGENT_RUNS.of(audience.state).get(issue)
     is_unread = bool(agent_run and agent_run.pull and agent_run.pull not in audience.state.items)
     return MissingIssue(
         item=name_item(issue, audience),
         status=standing.status.value,
-        reasons=[strip_markdown(reason) for reason in reasons],
+        reasons=reasons,
         has_unread_pull=is_unread and standing.status in TAKEN_STATUSES,
         turn=describe_turn(issue, finder, audience, language),
     )

@@ -119,6 +119,8 @@ class TypedPlanPreview:
     left_out: tuple[LeftOutRepositories, ...] = ()
     without_users: tuple[str, ...] = ()
     """The libraries whose users were asked for, and of which ecos knows none."""
+    unmatched_exceptions: tuple[str, ...] = ()
+    """The words after a sentence's "except" that are no repository. They may be mistyped, or mean a folder."""
 
     @property
     def terms(self) -> str:

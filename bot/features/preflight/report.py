@@ -28,6 +28,7 @@ class Problem(StrEnum):
     DAILY_LIMIT = "daily-limit"
     BROKEN_PROFILE = "broken-profile"
     BROKEN_REVIEWER = "broken-reviewer"
+    NO_SCRIPT = "no-script"
     NO_TESTS = "no-tests"
     NO_PUSH = "no-push"
     NO_REPO_SCOPE = "no-repo-scope"
@@ -234,6 +235,8 @@ class Preflight:
     is_machine_checked: bool = False
     """Whether profiles, tests and disk were looked at. That needs a runner which may take the job."""
     reviewers: tuple[PlannedReviewer, ...] = ()
+    scripts: tuple[str, ...] = ()
+    """The profiles that the work names as its scripts."""
 
     def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
         key = planned.profile, planned.repository

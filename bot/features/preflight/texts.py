@@ -23,7 +23,7 @@ SHOWN_FOLDERS = 5
 MAX_SINGLE_WARNINGS = 3
 
 
-def _render(macro: str, language: Language, **values: str) -> str:
+def _render(macro: str, language: Language, **values: str | bool) -> str:
     # GitHub's escapes would garble paths and commands. No sentence that has any goes there.
     verbatim = {name: Markdown(value) for name, value in values.items()}
     return str(getattr(TEXTS[language], macro)(**verbatim))
@@ -141,7 +141,7 @@ def list_accepting_words(search: CommandSearch) -> list[str]:
 def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
     """Return a text for each agent with its limits, and for each repository whose commands have no results yet."""
     connected = [agent for agent in preflight.agents if agent.is_connected]
-    lines = [_describe_agent(agent, language) for agent in connected]
+    lines = [_describe_agent(agent, language, is_script=agent.profile in preflight.scripts) for agent in connected]
     lines += (
         _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
         for planned in preflight.reviewers
@@ -177,10 +177,11 @@ def _has_results(test: BaseTest | None) -> bool:
     return test is not None and bool(test.commands)
 
 
-def _describe_agent(agent: PlannedAgent, language: Language) -> str:
+def _describe_agent(agent: PlannedAgent, language: Language, *, is_script: bool) -> str:
+    amounts = to_plain(agent.limits) | ({"attempts": 1} if is_script else {})
     limits = (
         _render("limit", language, name=name, amount=f"{amount:g}")
-        for name, amount in to_plain(agent.limits).items()
+        for name, amount in amounts.items()
         if amount is not None
     )
-    return _render("agent", language, profile=agent.profile, limits=", ".join(limits))
+    return _render("agent", language, profile=agent.profile, limits=", ".join(limits), is_script=is_script)

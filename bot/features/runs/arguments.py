@@ -79,6 +79,13 @@ LimitName = Literal[
 ]
 
 
+def describe_hold(need: str, *, is_script: bool) -> str:
+    """Say why a run waits for a person. A script uses nothing up, since its first failure asks."""
+    if is_script and need in ("attempts", "turns"):
+        return "a script runs again only after an answer"
+    return HOLD_REASON_TEXTS[need]
+
+
 class ProfileLimits(Struct, frozen=True, forbid_unknown_fields=True):
     """The limits of a runner's profile. A limit that is ``None`` is not set."""
 

@@ -10,7 +10,6 @@ from bot.record.clients import BASE_FAULTS
 from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    MAX_REPAIR_TURNS,
     PROFILE_ACCOUNTS,
     AttemptBooking,
     InterventionReason,
@@ -178,7 +177,7 @@ class ProfileBudget:
         pull = self.state.items.get(run.pull) if run.pull else None
         if not is_repair and pull is not None and pull.state is ItemState.CLOSED:
             return InterventionReason.REJECTED
-        if is_repair and run.used.turns >= (1 if run.has_script_failed else MAX_REPAIR_TURNS):
+        if is_repair and run.used.turns >= run.max_repair_turns:
             return InterventionReason.TURNS
         if not is_repair and run.has_script_failed and run.used.attempts:
             return InterventionReason.ATTEMPTS

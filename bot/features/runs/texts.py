@@ -11,16 +11,21 @@ from bot.vocabulary import Language
 TEXTS = MessageTemplates(__file__)
 
 
-def render_question(need: InterventionReason, language: Language) -> str:
-    """Render the question that asks a person how to go on with an agent run that has ``need``."""
-    return str(TEXTS[language].question(need=need.value)).strip()
+def render_question(need: InterventionReason, name: str, language: Language) -> str:
+    """Render the question that asks a person how to go on with the issue ``name``, whose run has ``need``."""
+    return str(TEXTS[language].question(need=need.value, name=name)).strip()
 
 
-def render_script_question(need: InterventionReason, label: str | None, language: Language) -> str:
+def render_script_question(need: InterventionReason, name: str, label: str | None, language: Language) -> str:
     """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents."""
     if need not in (InterventionReason.ATTEMPTS, InterventionReason.TURNS):
-        return render_question(need, language)
-    return str(TEXTS[language].script_question(need=need.value, label=label or "")).strip()
+        return render_question(need, name, language)
+    return str(TEXTS[language].script_question(need=need.value, name=name, label=label or "")).strip()
+
+
+def describe_awaited_push(language: Language) -> str:
+    """Say why an issue whose workflows are approved has no pull request yet."""
+    return str(TEXTS[language].awaits_push())
 
 
 def _render_run_stopped(message: RunStopped, audience: Audience) -> str:

@@ -308,11 +308,20 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
     return profiles[name]
 
 
-def require_script(profile: AgentLaunchProfile) -> AgentLaunchProfile:
-    """Return ``profile``, which a proposal names as its script. Raises Misconfigured if it is an agent."""
-    if not profile.script:
-        raise Misconfigured(f"the profile {profile.name} is no script: name another, or give it `script: true`")
-    return profile
+class UnknownScript(Misconfigured):
+    """Raised when a name that should be a script's is an agent's, or nobody's."""
+
+
+def load_script(name: str, environment: Mapping[str, str]) -> AgentLaunchProfile:
+    """Load the user's script ``name``. Raises UnknownScript, or Misconfigured if a file has a mistake."""
+    scripts = {key: profile for key, profile in load_profiles(None, environment).items() if profile.script}
+    if name not in scripts:
+        choice = f"take one of {', '.join(sorted(scripts))}, or " if scripts else ""
+        location = locate_user_profiles(environment) or "profiles.yml"
+        raise UnknownScript(
+            f"there is no script {quote_for_error(name)}: {choice}define it with `script: true` in {location}"
+        )
+    return scripts[name]
 
 
 def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -> dict[str, AgentLaunchProfile]:

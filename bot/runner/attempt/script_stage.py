@@ -63,7 +63,6 @@ class ScriptStage:
             return self._claim.stopped.result()
         if ending.kind != "exited":
             return AttemptResult(_ENDINGS_BY_EXIT.get(ending.kind, AgentAttemptEnding.CRASHED), ending.detail)
-        summary.save_message(str(say.script_summary()))
         await record_summary(self._parts, job, workspace)
         result = await self._judge.judge_work(workspace, context)
         if result.ending is not AgentAttemptEnding.NO_CHANGE or job.turn:

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.errors import Misconfigured
-from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_script
 from bot.runner.folder import Folder
 
 
@@ -47,3 +47,9 @@ def list_likely_profile_names(folder: Folder, environment: Mapping[str, str]) ->
 def load_local_profile(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile:
     """Load a profile as its last runner in ``folder`` had it, or else from the user's file. Raises Misconfigured."""
     return load_recorded_profile(name, folder, environment) or load_profile(name, None, environment)
+
+
+def load_local_script(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile:
+    """Load a script as its last runner in ``folder`` had it, or else from the user's file. Raises Misconfigured."""
+    recorded = load_recorded_profile(name, folder, environment)
+    return recorded if recorded and recorded.script else load_script(name, environment)

@@ -298,9 +298,9 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
     passing, with_old_failures = split_checking_commands(report.tests, commits[-1])
     excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
-    heading = texts.script_summary() if report.is_script else texts.summary()
+    summary = _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary()
     return _join_blocks(
-        _render_quote(heading, agent_report.summary, length) or texts.no_summary(),
+        texts.script_summary() if report.is_script else summary,
         byline,
         render_report_marker(job, report),
         render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),

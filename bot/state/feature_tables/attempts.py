@@ -233,6 +233,11 @@ class Run:
         return self.is_scripted and bool(self.attempts) and self.attempts[-1].ending in FAILURES_OF_WORK
 
     @property
+    def max_repair_turns(self) -> int:
+        """The number of repairs after which a person is asked."""
+        return 1 if self.has_script_failed else MAX_REPAIR_TURNS
+
+    @property
     def waits_for_publishing(self) -> bool:
         """Whether finished work could not be published, and no attempt has got as far as that work since."""
         early_endings = (AgentAttemptEnding.CLONE_FAILED, AgentAttemptEnding.STOPPED)

@@ -25,9 +25,12 @@ class Shop:
         return effect
 
     async def split(self, *arguments):
+        return await self.run("split", *arguments)
+
+    async def run(self, *arguments):
         """Return the exit code and the output."""
         self.stage.clock.run()
-        code = await asyncio.to_thread(main, ["split", *arguments], self.environment)
+        code = await asyncio.to_thread(main, [*arguments], self.environment)
         await self.stage.rest()
         return code, "".join(self.capfd.readouterr())
 

@@ -2,12 +2,14 @@
 
 import io
 import re
+import shlex
 import subprocess
 
 import pytest
 
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.config.folder import get_dashboard_address_path
+from bot.config.variables import get_data_dir
 from bot.errors import UserMistake
 from bot.features.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.split.repositories import find_named_repositories, read_given_names
@@ -288,3 +290,29 @@ async def test_no_plan_shows_the_preflight_and_files_one_issue_for_one_repositor
         assert "shop/web#1 is filed" in (await bench.split(fix, "--no-plan", "--yes"))[1]
         assert "has this text already" in (await bench.split(fix, "--no-plan", "--yes"))[1]
         assert ([issue.title for issue in bench.list_own_issues()], len(bench.store.comments)) == ([fix], 0)
+
+
+@pytest.mark.slow
+async def test_mistyped_script_is_refused_and_another_one_is_told_how_to_take_over(tmp_path, capfd):
+    sentence = "add a policy everywhere except in tests"
+    profiles = tmp_path / ".config/ecos/profiles.yml"
+    profiles.parent.mkdir(parents=True)
+    profiles.write_text("policy: {script: true, command: [a]}\nbump: {script: true, command: [b]}", "utf-8")
+    async with open_shop(tmp_path, capfd) as bench:
+        bench.environment |= {"HOME": str(tmp_path), "XDG_CONFIG_HOME": str(tmp_path / ".config")}
+        get_dashboard_address_path(get_data_dir(bench.environment)).write_text("http://127.0.0.1:1/", "utf-8")
+
+        _, said = await bench.split(sentence, "--script", "polcy", "--yes")
+        assert ("take one of bump, policy, or" in said, bench.list_own_issues()) == (True, [])
+        assert "leaves none out: tests" in (await bench.split(sentence, "--script", "policy", "--yes"))[1]
+        saved = profiles.rename(tmp_path / "saved.yml")
+        assert "Nothing was written: there is no script" in (await bench.run("approve"))[1]
+        saved.rename(profiles)
+        await bench.run("approve")
+        assert "`ecos drafts`" in (await bench.run("approve"))[1]
+
+        _, said = await bench.split(sentence, "--script", "bump", "--yes")
+        for command in re.findall(r"`ecos (.*?)`", said):
+            code, answer = await bench.run(*shlex.split(command))
+            assert code == 0, answer
+        assert re.search("The script `?bump", answer), answer

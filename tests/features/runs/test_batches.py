@@ -18,7 +18,7 @@ from bot.features.split.comment import parse_proposal
 from bot.features.split.editing import write_fields
 from bot.features.split.facts import SplitPart, list_awaited_parts
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import FaultPlan
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.batches import BATCH_ISSUES
@@ -26,46 +26,12 @@ from bot.vocabulary import Language, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.merging.many_harness import build_wide_store
-from tests.features.runs.joint_harness import JointHarness, get_short_item_name
+from tests.features.runs.batch_harness import BatchHarness
+from tests.features.runs.joint_harness import get_short_item_name
 from tests.features.runs.run_harness import PROFILE
 from tests.features.split.split_harness import FIRST, start_with_crew_answer
 
 pytestmark = pytest.mark.slow
-
-
-class BatchHarness(JointHarness):
-    """A private plan has a proposal for ``count`` public repositories."""
-
-    def __init__(self, count=5, *, is_script=True, text="Add a security policy", **more):
-        super().__init__(store=build_wide_store(f"shop-{number}" for number in range(count)), needs_label=True, **more)
-        self.is_script = is_script
-        self.plan = self.create_issue("anna", "Vault", "Security policy", text)
-        self.proposal = self.tell(
-            f"/ecos split --repository shop-* {f'--script {PROFILE}' if is_script else '--no-plan'}"
-        )
-
-    def tell(self, text, where=None):
-        self.settle()
-        self.comment("anna", where or self.plan, text)
-        self.settle()
-        return self.read_last_reply()
-
-    def read_last_reply(self):
-        replies = [text for text in self.list_reply_texts(self.plan) if "waits for the script" not in text]
-        return replies[-1].replace("\\", "")
-
-    def approve(self):
-        return self.tell("/ecos approve --together")
-
-    def build_next_request(self, slot=1, **more):
-        return super().build_next_request(slot, **{"plan": None, "is_script": self.is_script} | more)
-
-    def fail(self, path):
-        self.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "*", path, times=10**6),))
-
-    def list_filed(self):
-        return sorted(map(self.format_issue_name, BATCH_ISSUES.of(self.state)))
 
 
 @pytest.mark.guard
@@ -258,3 +224,11 @@ def test_issue_that_may_have_work_from_before_a_question_is_not_closed_as_unchan
 
 def test_refused_choice_says_which_word_matches_nothing():
     assert "word 2 after `--repository`" in BatchHarness(2).tell("/ecos split --repository shop-0,users:sohp --no-plan")
+
+
+def test_public_proposal_warns_of_an_exception_without_telling_whether_it_is_private():
+    harness = BatchHarness(2)
+    for word in ("vault", "vualt"):
+        harness.plan = harness.create_issue("anna", "shop-0", "Policy", f"Add it everywhere except in {word}")
+
+        assert "An exception in the text names no repository" in harness.tell("/ecos split --no-plan")

@@ -163,7 +163,8 @@ def test_review_page_shows_readable_diffs_and_approves_them_for_a_writer_of_each
     assert Visitor(harness, "tom").post(FORM, **form).status_code == 403
     assert anna.post(FORM, **form | {"versions": "older"}).status_code == 400
     assert list_approved(harness) == []
-    anna.post(FORM, **form)
+    page = anna.html(anna.post(FORM, **form).headers["location"])
+    assert ("The workflows are approved." in page, "nobody has begun it" in page) == (True, False)
     assert list_approved(harness) == sorted(harness.issues)
 
 

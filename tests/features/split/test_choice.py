@@ -152,6 +152,7 @@ def test_hidden_repository_is_neither_chosen_nor_named_nor_a_way_to_its_users():
     [
         ("add it to sohp-*", "", "matches no repository"),
         ("add it everywhere except shop-crat", "", 'nearest name is "shop-cart"'),
+        ("add it everywhere except in dcos", "", 'nearest name is "docs"'),
         ("", "api topic:mobile", '"topic:mobile" matches no'),
         ("", "all except doc", 'nearest name is "docs"'),
         ("", "users:", "knows no repository"),
@@ -164,3 +165,15 @@ def test_hidden_repository_is_neither_chosen_nor_named_nor_a_way_to_its_users():
 def test_choice_of_nothing_or_too_much_is_refused(text, given, words):
     with pytest.raises(FileRefused, match=words):
         place(text, given, more=("archived", *(f"r{number}" for number in range(195))))
+
+
+@pytest.mark.parametrize(
+    ("words", "unmatched"),
+    [
+        ("except in tests", ("tests",)),
+        ("except in the repos docs, old-* and api", ("old-*", "api")),
+        ("sauf dans le dépôt docs et le web", ()),
+    ],
+)
+def test_exception_that_names_no_visible_repository_is_reported(words, unmatched):
+    assert place(f"add it everywhere {words}", hidden=("api",))[1].unmatched_exceptions == unmatched

@@ -8,10 +8,12 @@ from collections.abc import Iterator
 from bot.features.claims.facts import LapsesCleared, has_lapses
 from bot.features.claims.hold_facts import QuestionAnswered, QuestionSettled, StopLifted
 from bot.features.claims.repairs.counting import have_checks_recovered
+from bot.frozen import replace
 from bot.record.kind import Fact
-from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_REPAIR_TURNS, InterventionReason, find_intervention_reason
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question
 from bot.state.feature_tables.repairs import find_issue_for_repair, list_repair_causes, list_repairable_failures
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
@@ -33,7 +35,9 @@ def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
         return False
     if need is InterventionReason.REJECTED:
         return True
-    if need is InterventionReason.TURNS and agent_run.most_turns_used < MAX_REPAIR_TURNS:
+    if find_script(item, state):  # It may have got the issue back since an agent's last attempt.
+        agent_run = replace(agent_run, is_scripted=True)
+    if need is InterventionReason.TURNS and agent_run.most_turns_used < agent_run.max_repair_turns:
         return True
     needs_work = list_repair_causes(pull, state) or list_repairable_failures(pull, state)
     return (

@@ -95,6 +95,7 @@ async def prepare_typed_plan(
         exposed=list_names(placement.exposed),
         passed_over=list_names(placement.passed_over),
         left_out=placement.choice.left_out,
+        unmatched_exceptions=placement.choice.unmatched_exceptions,
         without_users=list_names(placement.choice.without_users),
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,

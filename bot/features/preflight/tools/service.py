@@ -56,6 +56,9 @@ class CommandEditor(Protocol):
     async def save_commands(self, change: CommandChange) -> None:
         """Save what the operator has typed or accepted. Raises CommandsRefused and Misconfigured."""
 
+    async def has_script(self, name: str) -> bool:
+        """Tell whether the profiles of this machine have the script ``name``."""
+
     async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
         """Propose test commands by the files of ``repositories``. Raises Outage and Misconfigured."""
 
@@ -135,7 +138,11 @@ class PreflightService:
             *of_machine.findings,
         )
         return replace(
-            of_machine, repositories=order.repositories, agents=agents, findings=tuple(dict.fromkeys(findings))
+            of_machine,
+            repositories=order.repositories,
+            agents=agents,
+            scripts=order.scripts,
+            findings=tuple(dict.fromkeys(findings)),
         )
 
     async def fetch_later_results(self, caller: Caller) -> LaterResults:

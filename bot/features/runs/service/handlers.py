@@ -16,7 +16,7 @@ from bot.features.claims.tools.service import ClaimTools
 from bot.features.runs import arguments as types
 from bot.features.runs import drop_arguments as drop_types
 from bot.features.runs import pin_arguments, rules
-from bot.features.runs.arguments import HOLD_REASON_TEXTS
+from bot.features.runs.arguments import describe_hold
 from bot.features.runs.branches import is_runner_branch
 from bot.features.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.runs.jobs.arguments import ReportJob, ReportResult, TakeJob, TakeResult
@@ -410,7 +410,8 @@ class RunService:
         )
         assumed_dollars = (ended.cost or 0) / MICROS_PER_DOLLAR if ended.estimated else 0
         if need and find_intervention_reason(item, caller.state):
-            message = f"It waits for a person: {HOLD_REASON_TEXTS[need]}."
+            is_script = AGENT_RUNS.of(caller.state)[item].is_scripted
+            message = f"It waits for a person: {describe_hold(need, is_script=is_script)}."
             return types.EndResult(message, asked=True, assumed_dollars=assumed_dollars)
         is_in_review = ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
         message = "It is in review." if is_in_review else "It is given back."

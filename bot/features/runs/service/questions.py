@@ -9,6 +9,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.repo_settings import resolve_settings
+from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, Language
 
 
@@ -24,8 +25,9 @@ def build_question_texts(
     if need is None:
         return ()
     language = get_item_language(caller, item)
+    name = str(get_issue_ref(caller.state, item))
     if find_script(item, caller.state):
-        question = render_script_question(need, caller.state.policy.agent_rules.runner_label, language)
+        question = render_script_question(need, name, caller.state.policy.agent_rules.runner_label, language)
     else:
-        question = render_question(need, language)
+        question = render_question(need, name, language)
     return (calls.build_text(question, item),)

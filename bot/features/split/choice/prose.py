@@ -69,6 +69,7 @@ _EXCEPTIONS = compile_lazily(
     rf"(?P<list>(?:(?:(?:{_TO}|du) |d')?{_THE}(?:{_REPOSITORIES} )?{_NAME}(?:,? (?:and|or|et|ou|ni) |, )){{0,50}}"
     rf"(?:(?:{_TO}|du) |d')?{_THE}(?:{_REPOSITORIES} )?{_NAME})"
 )
+_LINKING_WORD = compile_lazily(rf"{_TO}|{_MY}|{_REPOSITORIES}|the|les?|la?|du?|and|or|et|ou|ni")
 _NOT_A_PLACE = compile_lazily(
     rf"\b(?:(?:not|pas)(?: {_TO})?|list of|liste de|lists?|shows?|displays?|search|liste[rz]?|affiche[rz]?) \Z"
 )
@@ -114,6 +115,8 @@ class _ProseReader:
                 continue
             self._blank(phrase)
             for word in re.findall(_NAME, phrase["list"]):
+                if _LINKING_WORD.fullmatch(word) and not self._resolve(word):
+                    continue
                 kind = SelectorKind.PATTERN if "*" in word else SelectorKind.NAME
                 yield Selector(kind, word, is_exception=True, is_from_prose=True)
 

@@ -69,6 +69,8 @@ class RepositoryChoice:
     left_out: tuple[LeftOutRepositories, ...] = ()
     without_users: tuple[RepoId, ...] = ()
     """The libraries whose users were asked for, and of which none is known."""
+    unmatched_exceptions: tuple[str, ...] = ()
+    """The words after a sentence's "except" that are no repository. They may be mistyped, or mean a folder."""
     considered: frozenset[RepoId] = frozenset()
     """All that a selector has matched, whether they were chosen, excepted or left out."""
     is_expanded: bool = False
@@ -137,6 +139,9 @@ def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts
         repos=chosen,
         left_out=left_out,
         without_users=tuple(repos[0] for repos in libraries_with_users if len(repos) == 1),
+        unmatched_exceptions=tuple(
+            selector.value for selector, repos in matches.items() if selector.is_exception and not repos
+        ),
         considered=frozenset((*reasons, *excepted)),
         is_expanded=not has_only_names(selectors),
     )
@@ -190,7 +195,7 @@ class _Matcher:
         word = to_plain_line(selector.value, _MAX_SHOWN_CHARS)
         usable = (row.snapshot.name for other, row in self.candidates.items() if self._is_usable(other))
         names = [form.casefold() for name in usable for form in (str(name), name.name)]
-        if selector.is_from_prose and (repo or not get_close_matches(word, names, 1, _MIN_SIMILARITY_OF_TYPO)):
+        if selector.is_from_prose and (repo or not _is_mistyped(word, names)):
             return []
         is_ambiguous = word.casefold() in names
         advice = "Write OWNER/NAME as on GitHub"
@@ -213,6 +218,12 @@ class _Matcher:
         if not row.has_issues:
             return LeftOutReason.NO_ISSUES
         return LeftOutReason.FAILING if repo in self._failing or not self._is_usable(repo) else None
+
+
+def _is_mistyped(word: str, names: Sequence[str]) -> bool:
+    """Tell whether ``word`` is nearly one of ``names``. Two swapped letters make a short name look unlike itself."""
+    swapped = {f"{word[:at]}{word[at + 1]}{word[at]}{word[at + 2 :]}" for at in range(len(word) - 1)}
+    return bool(swapped.intersection(names) or get_close_matches(word, names, 1, _MIN_SIMILARITY_OF_TYPO))
 
 
 def _does_match(selector: Selector, row: ListedRepository) -> bool:

@@ -1,5 +1,6 @@
 """Defines the syntax in which a person chooses repositories. The terminal imports it, so it needs no state."""
 
+import re
 from collections.abc import Iterable
 from enum import Enum, StrEnum, auto
 
@@ -86,6 +87,11 @@ def split_repository_names(names: str) -> tuple[str, ...]:
     """
     words = names.replace("\\*", "*").replace(",", " ").replace(";", " ").split()
     return tuple(filter(None, (word.strip("`'\"“”„«»‘’").rstrip(".!") for word in words)))
+
+
+def join_repository_names(words: Iterable[str]) -> str:
+    """Join split names as a person writes them, with no comma around "except"."""
+    return re.sub(r"(?i)(?:^|, )(except|sauf), ", r" \1 ", ", ".join(words)).strip()
 
 
 def find_word_position(subject: str, values: Iterable[str]) -> int:

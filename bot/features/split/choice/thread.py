@@ -102,6 +102,8 @@ def _describe_choice(choice: RepositoryChoice, audience: Audience) -> Iterator[s
         yield say.chosen_repositories(names=Markdown(", ").join(map(audience.render_repo_name, choice.repos)))
     for group in choice.left_out:
         yield say.repositories_left_out(left_out_reason=group.reason.value, names=group.shown_names)
+    if choice.unmatched_exceptions:  # They are not quoted, since one may be the name of a hidden repository.
+        yield say.unmatched_exception()
     if choice.without_users:
         yield say.no_known_user(names=Markdown(", ").join(map(audience.render_repo_name, choice.without_users)))
     # These words are the same whether or not there are hidden repositories.

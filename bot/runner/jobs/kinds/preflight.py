@@ -19,13 +19,13 @@ from bot.features.runs.jobs.arguments import MACHINE_PROFILE
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, load_profiles, require_script
+from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
-from bot.runner.profiles.recorded import load_local_profile, load_recorded_profile
+from bot.runner.profiles.recorded import load_local_script, load_recorded_profile
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
@@ -51,7 +51,8 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
         if is_operators_machine:
             profiles = await asyncio.to_thread(_load_likely_profiles, parts, order)
     except Misconfigured as error:
-        return MachineReport(findings=(*findings, PreflightFinding(Problem.BROKEN_PROFILE, detail=str(error))))
+        problem = Problem.NO_SCRIPT if isinstance(error, UnknownScript) else Problem.BROKEN_PROFILE
+        return MachineReport(findings=(*findings, PreflightFinding(problem, detail=str(error))))
     # No code runs on a guess, which may lack a wrapper.
     is_only_profile = len(profiles) == 1 and bool(profiles[0].command)
     is_choice_known = is_only_profile or not is_operators_machine or order.are_connected
@@ -79,7 +80,7 @@ def _load_likely_profiles(parts: RunnerParts, order: MachineOrder) -> list[Agent
     settings = parts.settings
     recorded = [*filter(None, (load_recorded_profile(name, parts.folder, settings) for name in order.profiles))]
     recorded = [profile for profile in recorded if not profile.script]
-    recorded += (require_script(load_local_profile(name, parts.folder, settings)) for name in order.scripts)
+    recorded += (load_local_script(name, parts.folder, settings) for name in order.scripts)
     # The bot also knows a profile that has only planned, or looked for commands.
     if recorded or order.are_connected:
         return recorded

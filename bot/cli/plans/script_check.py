@@ -1,0 +1,26 @@
+"""Checks the name of a script before a command writes anything."""
+
+from collections.abc import Mapping
+
+from bot.cli.agents.runner_folder import locate_runner_folder
+from bot.cli.output.formatting import print_safe_text
+from bot.config.folder import get_dashboard_address_path
+from bot.config.variables import get_data_dir
+from bot.errors import Misconfigured, UserMistake
+from bot.record.policy import AGENT_NAME_PATTERN
+from bot.runner.profiles.recorded import load_local_script
+
+
+def check_script(environment: Mapping[str, str], name: str) -> None:
+    """Refuse a script that ``ecos up`` lacks. Beside a server only warn, since its runner may be elsewhere."""
+    if not AGENT_NAME_PATTERN.fullmatch(name):
+        raise UserMistake(
+            "Nothing was written: a script is the name of a profile that has `script: true`, not a path. "
+            "See docs/reference/profiles.md#scripts"
+        )
+    try:
+        load_local_script(name, locate_runner_folder(environment, None), environment)
+    except Misconfigured as error:
+        if get_dashboard_address_path(get_data_dir(environment)).exists():  # Only `ecos up` writes it.
+            raise UserMistake(f"Nothing was written: {error}") from None
+        print_safe_text(f"Warning: this machine cannot run {name}: {error}", err=True)
