@@ -229,4 +229,4 @@ def _has_caught_up(item: IssueId, request: MergeRequest, context: WorkerContext)
     repos = {pinned.pull.repo for pinned in request.waiting_pulls} - context.contact.poll_failures.keys()
     repos.add(item.repo)
     known_repos = [repo for repo in repos if repo in context.state.repositories]
-    return all(context.has_polled_until(Instant(0), repo) for repo in known_repos)
+    return not known_repos or context.has_polled_until(Instant(0), *known_repos)

@@ -236,16 +236,16 @@ class WorkerContext:
             self.record_absence(self.contact.lost_at)
         self.contact.record_answer(now)
 
-    def has_polled_until(self, until: Instant, repo: RepoId) -> bool:
+    def has_polled_until(self, until: Instant, *repos: RepoId) -> bool:
         """Return whether polling has read all changes up to ``until`` and those of the last absence, and
-        works in ``repo``.
+        works in ``repos``.
 
         With webhooks this is always true.
         """
         contact = self.contact
         if not contact.is_polling_only:
             return True
-        is_fresh = not contact.is_offline and self.freshness.explain_staleness(repo) is None
+        is_fresh = not contact.is_offline and all(self.freshness.explain_staleness(repo) is None for repo in repos)
         return is_fresh and contact.read_until >= max(until, self.active_since)
 
     def compute_next_poll_time(self) -> Instant:

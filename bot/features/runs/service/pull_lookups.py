@@ -75,11 +75,12 @@ class ConflictPoller:
 
     def find_next_poll_time(self, caller: Caller) -> Instant | None:
         """Return when GitHub is next asked about a pull request whose mergeability it is still computing, or None."""
-        polls = (poll for pull, poll in self._polls.items() if _needs_conflict_polling(caller, pull))
-        return min(
-            (due_at for _, due_at, unanswered_count in polls if 0 < unanswered_count <= MAX_AWAITED_CONFLICT_POLLS),
-            default=None,
+        due_times = (
+            due_at
+            for pull, (_, due_at, unanswered_count) in self._polls.items()
+            if 0 < unanswered_count <= MAX_AWAITED_CONFLICT_POLLS and _needs_conflict_polling(caller, pull)
         )
+        return min(due_times, default=None)
 
     async def poll_due_pulls(self, caller: Caller) -> None:
         """Ask GitHub about each of the caller's pull requests that is due for a poll, and log any new conflicts."""
@@ -92,11 +93,9 @@ class ConflictPoller:
             if pull in REPAIRS.of(state) and not list_repair_causes(pull, state)
         }
         for pull in REPAIRS.of(state):
-            if not _needs_conflict_polling(caller, pull):
-                continue
             version = state.head_commits.get(pull), self._merge_counts.get(pull.repo)
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
-            if polled_version != version or due_at <= now:
+            if (polled_version != version or due_at <= now) and _needs_conflict_polling(caller, pull):
                 unanswered_count = unanswered_count if polled_version == version else 0
                 wait = compute_backoff(MIN_CONFLICT_POLL_INTERVAL, unanswered_count, MAX_CONFLICT_POLL_INTERVAL)
                 self._polls[pull] = version, Instant(now + wait), unanswered_count + 1
