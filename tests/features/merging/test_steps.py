@@ -59,11 +59,11 @@ def list_stages(desk, **context):
 LOOKS = {
     "ready": ({}, ["waiting"]),
     "upgrade is under way": ({"is_upgrading": True}, []),
-    "request's repository is unread": ({"has_polled_until": lambda _, repo: repo != SITE.repo}, []),
-    "pull request's repository is unread": ({"has_polled_until": lambda _, repo: repo != LIB.repo}, []),
+    "request's repository is unread": ({"has_polled_until": lambda _, *repos: SITE.repo not in repos}, []),
+    "pull request's repository is unread": ({"has_polled_until": lambda _, *repos: LIB.repo not in repos}, []),
     "poll of its repository fails": ({"failing": [LIB.repo]}, []),
     "poll of the request's fails": (
-        {"failing": [SITE.repo], "has_polled_until": lambda _, repo: repo != SITE.repo},
+        {"failing": [SITE.repo], "has_polled_until": lambda _, *repos: SITE.repo not in repos},
         [],
     ),
     "request is of a copied ledger": ({"copied_upto": REQUEST_ENTRY}, ["moved"]),
