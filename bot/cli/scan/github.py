@@ -12,7 +12,7 @@ from bot.cli.output.times import format_output_time
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
-from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
+from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import find_repository_in_path, is_repository_blocked
 from bot.github.spending.response_times import MAX_RESPONSE_TIME, ResponseTimes
 from bot.system.clock import wall_clock
@@ -96,7 +96,7 @@ class ReadOnlyGitHub:
             elif pause is not None:
                 await asyncio.sleep(pause)
         failure = str(outcome.status) if isinstance(outcome, GitHubAnswer) else outcome.reason
-        has_reached_github = isinstance(outcome, GitHubAnswer) or outcome.sent
+        has_reached_github = isinstance(outcome, GitHubAnswer) or (isinstance(outcome, NoAnswer) and outcome.sent)
         if repository and has_reached_github and self._may_give_up(repository):
             self.failing_repositories[repository] = failure
             return _GIVEN_UP
