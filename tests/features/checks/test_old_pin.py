@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.features.checks.verdict_check import VERDICT_CHECK_NAME
 from bot.features.runs import pin_arguments as pins
 from bot.lab.sandbox import acts
 from bot.vocabulary import PinKind
@@ -27,7 +28,8 @@ def test_gate_warns_until_the_head_has_passed_with_its_moved_pin():
     branch = night.world.store.issues[night.get_item_id(night.pulls[WEB])].branch
 
     def read_check():
-        *_, check = (check for check in night.world.store.checks.values() if check.head_sha == branch.head)
+        gates = (check for check in night.world.store.checks.values() if check.name != VERDICT_CHECK_NAME)
+        *_, check = (check for check in gates if check.head_sha == branch.head)
         return check.conclusion, check.output.title.partition(":")[0]
 
     assert read_check() == ("neutral", "Its pin may be too old")
