@@ -22,6 +22,8 @@ MAX_CONFLICT_POLL_INTERVAL = Duration(600_000)
 """The longest wait before GitHub is asked again about conflicts. It also applies once GitHub has answered."""
 MAX_AWAITED_CONFLICT_POLLS = 4
 """The number of polls for which a runner with ``--once`` waits for GitHub's answer about conflicts."""
+MAX_CONFLICT_POLLS_AT_ONCE = 10
+"""The most pull requests that one request for work asks about. The others count as unanswered, and follow soon."""
 
 
 async def fetch_pull_branch(caller: Caller, pull: IssueId, *, must_be_open: bool = False) -> str:
@@ -96,6 +98,9 @@ class ConflictPoller:
             version = state.head_commits.get(pull), self._merge_counts.get(pull.repo)
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
             if (polled_version != version or due_at <= now) and _needs_conflict_polling(caller, pull):
+                if len(requests) == MAX_CONFLICT_POLLS_AT_ONCE:
+                    self._polls[pull] = version, Instant(now + MIN_CONFLICT_POLL_INTERVAL), 1
+                    continue
                 unanswered_count = unanswered_count if polled_version == version else 0
                 wait = compute_backoff(MIN_CONFLICT_POLL_INTERVAL, unanswered_count, MAX_CONFLICT_POLL_INTERVAL)
                 self._polls[pull] = version, Instant(now + wait), unanswered_count + 1
