@@ -121,6 +121,7 @@ async def _measure_cost(account: Account) -> Measures:
             for sample in range(1, DISK_SAMPLES + 1):
                 await _wait_for_pulls(account, count * sample // DISK_SAMPLES, ecos)
                 folder_sizes.append(machine.folder_mb(account.home))
+        await _wait_until(account, lambda: "waits for your review" in _read_output(account), ecos)
         await _wait_a_minute(account, ecos)  # A person does not merge in the second of the last push.
         merge_began_at = account.clock()
         await _merge_plan(account)
