@@ -89,7 +89,7 @@ def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
 
     assert len(recordings) == 329
     assert len(ours) == 135
-    assert translated.count(None) == 23, (
+    assert translated.count(None) == 21, (
         "reviews without words of their own, checks that nobody asked for, pushes and runs that change nothing"
     )
     assert Counter(type(t.inbound).__name__ for t in translated if t) == {
@@ -104,6 +104,7 @@ def test_recorded_webhooks_of_subscribed_events_translate_to_the_expected_types(
         "MergeGroupChanged": 2,
         "CiRunEnded": 9,
         "ReviewDismissed": 1,
+        "CommitsPushed": 2,
     }
 
 
@@ -223,8 +224,8 @@ def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(recordin
             for event, body in ((event, encode_json(example)) for event, example in recordings)
         )
 
-    assert answers == {202: 112, 204: 217}
-    assert len(house.committed) == 112
+    assert answers == {202: 114, 204: 215}
+    assert len(house.committed) == 114
 
 
 @given(st.integers(0, 2**64))

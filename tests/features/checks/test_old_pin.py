@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.checks.verdict_check import VERDICT_CHECK_NAME
+from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
 from bot.features.runs import pin_arguments as pins
 from bot.lab.sandbox import acts
 from bot.vocabulary import PinKind
