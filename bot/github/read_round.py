@@ -15,8 +15,12 @@ _Send = Callable[[Call], Awaitable[Outcome]]
 
 
 async def run_in_turn(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
-    for coroutine in coroutines:
-        await coroutine
+    try:
+        for coroutine in coroutines:
+            await coroutine
+    finally:
+        for coroutine in coroutines:
+            coroutine.close()
 
 
 class ReadRound:
