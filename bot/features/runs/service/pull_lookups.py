@@ -1,6 +1,7 @@
 """Asks GitHub for what only it knows about the pull requests of agent runs: their branches and merge conflicts."""
 
 import asyncio
+from collections.abc import Awaitable
 from contextlib import suppress
 
 from bot.api.caller import Caller
@@ -88,7 +89,7 @@ class ConflictPoller:
         """Ask GitHub about each of the caller's pull requests that is due for a poll, and log any new conflicts."""
         state = caller.state
         now = caller.ports.now()
-        requests = []
+        requests: list[Awaitable[None]] = []
         self._polls = {
             pull: poll
             for pull, poll in self._polls.items()
