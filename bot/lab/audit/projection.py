@@ -1,6 +1,7 @@
 """The result of a run of a story, for comparison with another run: what people see, and the state of ecos.
 
-It leaves out only what may differ between runs with the same result: ids, times, and the order among equals.
+It leaves out only what may differ between runs with the same result: ids, times, the order among equals, and how far
+the preflight in a proposal had got when a person approved it.
 """
 
 import re
@@ -28,6 +29,7 @@ _ADDRESS = re.compile(r"https?://[^/\s)]+")
 _DRAFT = re.compile(r"(?<=`)[0-9a-f]{8}(?=`)|(?<=/ecos approve )[0-9a-f]{8}\b|(?<=/ecos reject )[0-9a-f]{8}\b")
 _RUN = re.compile(r"(?<=/actions/runs/)\d+")
 _COMMIT = re.compile(r"(?<=/blob/)[0-9a-f]{40}")
+_PREFLIGHT = re.compile(r"\n*<!-- ecos:section note .*?<!-- ecos:end note [^>]*-->", re.DOTALL)
 _MARKER = re.compile(r"\n*<!-- ecos:[^>]*-->\s*")
 
 
@@ -202,7 +204,7 @@ def _pins(view: _View) -> Iterator[str]:
 
 
 def _text(comment: Comment) -> str:
-    return _lines(_MARKER.sub("", comment.texts[-1]))
+    return _lines(_MARKER.sub("", _PREFLIGHT.sub("", comment.texts[-1])))
 
 
 def _lines(text: str) -> str:

@@ -1,6 +1,7 @@
 """A proposal's comment gets the findings of the preflight, and loses no tick or approval by that."""
 
 from dataclasses import replace
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -191,3 +192,16 @@ def test_proposal_from_before_an_upgrade_is_left_alone():
     thread.split().wait(2 * HOUR).crash_and_restart()
 
     assert thread.wait(60_000).note is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("failure_count", "check_count"), [(1, 2), (9, 4)])
+def test_check_that_github_has_failed_is_repeated_a_few_times(monkeypatch, failure_count, check_count):
+    failed = Preflight((NAME,), findings=(PreflightFinding(Problem.NOT_CHECKED, NAME),))
+    check_plan = AsyncMock(side_effect=[*[failed] * failure_count, Preflight((NAME,))])
+    monkeypatch.setattr(ThreadChecks, "check_plan", check_plan)
+
+    thread = Thread().split().wait(60_000)
+
+    assert check_plan.await_count == check_count
+    assert ("Not all could be checked" in thread.note) is (failure_count >= check_count)

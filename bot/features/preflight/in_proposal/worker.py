@@ -16,7 +16,7 @@ from bot.features.drafts.proposal_notes import (
 )
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.preflight.in_proposal.texts import render_preflight
-from bot.features.preflight.report import Preflight
+from bot.features.preflight.report import Preflight, Problem
 from bot.features.runs.turns.live_facts import get_live_facts
 from bot.frozen import dataclass
 from bot.github.comment import build_comment_call, read_current_comment
@@ -42,6 +42,8 @@ QUIET_TIME_AFTER_EDIT = Duration(15_000)
 """The same for a comment that a person has edited, and may still be ticking."""
 MAX_CHECKS = 20
 """How often a leader checks one proposal, since runners may come and go for days."""
+MAX_REPEATED_CHECKS = 3
+"""How often a check is repeated because a request failed. One with more gaps than this would only fail again."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,11 +92,14 @@ class ProposalPreflights(FeatureWorker):
         preflight = Preflight()
         shown: tuple[str, TextId | None] | None = None
         tries = 0
+        repeats = 0
         while (draft := OPEN_DRAFTS.of(context.state).get(draft_id)) is not None:
             with suppress(Outage, UserMistake):  # GitHub is down, or the plan is out of reach: the next look tries
                 if not _must_wait(draft_id, draft, context):
                     conditions = await checker.read_conditions(draft.item)
-                    if conditions not in checked[-1:] and len(checked) < MAX_CHECKS:
+                    is_repeat = repeats < MAX_REPEATED_CHECKS and _has_few_gaps(preflight)
+                    if (is_repeat or conditions not in checked[-1:]) and len(checked) < MAX_CHECKS:
+                        repeats += is_repeat
                         # Tests run a repository's code, so only somebody who could approve starts them.
                         test_bases = bool(conditions.profiles) and draft.by.right.is_at_least(APPROVAL_PERMISSION)
                         preflight = await checker.check_plan(draft.item, test_bases=test_bases)
@@ -132,6 +137,11 @@ class ProposalPreflights(FeatureWorker):
             await context.propose(Received(due), cause, (stored,))
             await context.wait_for_decision(cause)
         return False
+
+
+def _has_few_gaps(preflight: Preflight) -> bool:
+    unchecked = (finding.subject for finding in preflight.findings if finding.problem is Problem.NOT_CHECKED)
+    return 0 < len(set(preflight.repositories).intersection(unchecked)) <= MAX_REPEATED_CHECKS
 
 
 def _needs_preflight(draft: Draft, context: WorkerContext) -> bool:
