@@ -20,6 +20,7 @@ _CAUSES_FOR_OPERATOR = (
     TurnCause.STANDS_BACK,
     TurnCause.NO_RUNNER,
     TurnCause.NO_SCRIPT,
+    TurnCause.OTHER_PROFILE,
     TurnCause.DISK,
     TurnCause.PAUSED,
     TurnCause.LASTING_FAULT,
