@@ -204,7 +204,10 @@ def _pins(view: _View) -> Iterator[str]:
 
 
 def _text(comment: Comment) -> str:
-    return _lines(_MARKER.sub("", _PREFLIGHT.sub("", comment.texts[-1])))
+    text = comment.texts[-1]
+    if "was approved." in text:
+        text = _PREFLIGHT.sub("", text)
+    return _lines(_MARKER.sub("", text))
 
 
 def _lines(text: str) -> str:

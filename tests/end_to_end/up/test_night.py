@@ -1,6 +1,7 @@
 """``ecos up`` sends real messages, and loads neither Apprise nor wakepy without need."""
 
 import asyncio
+import re
 import signal
 import subprocess
 import sys
@@ -49,7 +50,7 @@ async def test_question_arrives_once_without_keys_or_texts_also_over_a_restart(l
     assert "You will get a message here" in greeting
     link = f"{laptop.box.url}/noor/core/issues/1"
     # The link leads to the comment of the question, if ecos has posted that by then.
-    assert question.partition("#issuecomment-")[0] == f"ecos: noor/core#1\nAn agent has a question.\n{link}"
+    assert re.sub(r"#issuecomment-\d+\Z", "", question) == f"ecos: noor/core#1\nAn agent has a question.\n{link}"
     assert review.startswith("ecos: noor/app#2\nA pull request is ready")
     assert key not in inbox.requests
     assert "frost" not in inbox.requests
