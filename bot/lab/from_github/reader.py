@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from bot.errors import Outage
+from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import Lab
 from bot.lab.runs.person import name_of
@@ -14,7 +15,6 @@ from bot.lab.sandbox.model.records import Comment, Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.pull import branch_of
 
-VERDICT_CHECK = "ecos / verdict"
 _CODE = re.compile(r"(`+).+?\1", re.DOTALL)
 
 
@@ -85,7 +85,7 @@ def list_pulls(lab: Lab) -> list[Issue]:
 def find_verdict_check(lab: Lab, pull: Issue) -> CheckRun | None:
     """Return the verdict that GitHub shows for the newest commit of ``pull``."""
     checks = lab.stage.world.store.checks_of(branch_of(pull).head)
-    return next((check for check in reversed(checks) if check.name == VERDICT_CHECK), None)
+    return next((check for check in reversed(checks) if check.name == VERDICT_CHECK_NAME), None)
 
 
 def find_issue(lab: Lab, title: str) -> str:

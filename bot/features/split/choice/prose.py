@@ -102,7 +102,7 @@ class _ProseReader:
         self._resolve = resolve
 
     @property
-    def _opening(self) -> str:
+    def _opening_text(self) -> str:
         return self.text[: self._opening_end]
 
     def take_exceptions(self) -> Iterator[Selector]:
@@ -136,12 +136,12 @@ class _ProseReader:
             yield from (Selector(SelectorKind.USERS, library) for library in libraries)
 
     def take_topics(self) -> Iterator[Selector]:
-        for phrase in filter(self._is_place, _WITH_TOPIC.finditer(self._opening)):
+        for phrase in filter(self._is_place, _WITH_TOPIC.finditer(self._opening_text)):
             self._blank(phrase)
             yield Selector(SelectorKind.TOPIC, phrase["topic"])
 
     def take_patterns(self) -> Iterator[Selector]:
-        for phrase in filter(self._is_place, _PATTERNS.finditer(self._opening)):
+        for phrase in filter(self._is_place, _PATTERNS.finditer(self._opening_text)):
             self._blank(phrase)
             for word in re.findall(_NAME, phrase["list"]):
                 if "*" in word:
