@@ -15,14 +15,11 @@ const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
+const { copyFolder, readJson, removeTree } = require("./files.cjs");
 
 const [projectProgram, projectScripts, ...projectOptions] = process.argv.slice(2);
 const standIns = readJson(path.join(__dirname, "stand-ins.json"));
 const archives = new Map();
-
-function readJson(file) {
-  return JSON.parse(fs.readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
-}
 
 // A shell is needed for the batch files of Windows. Words that may have spaces need `quote`.
 function run(folder, command) {
@@ -39,7 +36,7 @@ function inScratchFolder(action) {
   try {
     return action(scratch);
   } finally {
-    fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
+    removeTree(scratch);
   }
 }
 
@@ -55,13 +52,13 @@ function restoreAfter(file, action) {
     action();
   } finally {
     if (content) fs.writeFileSync(file, content);
-    else fs.rmSync(file, { force: true });
+    else removeTree(file);
   }
 }
 
 // The file may be a symbolic link that leads out of the copy.
 function replaceJson(file, value) {
-  fs.rmSync(file, { force: true });
+  removeTree(file);
   fs.writeFileSync(file, JSON.stringify(value, null, 2));
 }
 
@@ -104,8 +101,7 @@ function build(standIn, scratch, hasArchive) {
   const copy = path.join(scratch, "package");
   // A person's clone also has a history and installed packages.
   const isClone = fs.existsSync(path.join(standIn.folder, ".git"));
-  const filter = (file) => !(isClone && [".git", "node_modules"].includes(path.basename(file)));
-  fs.cpSync(standIn.folder, copy, { recursive: true, verbatimSymlinks: true, filter });
+  copyFolder(standIn.folder, copy, isClone ? [".git", "node_modules"] : []);
   const folder = path.join(copy, standIn.subfolder);
   const manifestFile = path.join(folder, "package.json");
   // A package that is only ever installed from git may lack a name or a version, which an archive needs.
@@ -137,7 +133,7 @@ function relativePath(folder, file) {
 
 // Write the archives of the stand-ins `chosen` to `linksFolder`, and return each with its `file` from `folder`.
 function writeArchives(folder, linksFolder, chosen) {
-  fs.rmSync(linksFolder, { recursive: true, force: true });
+  removeTree(linksFolder);
   fs.mkdirSync(linksFolder, { recursive: true });
   return chosen.map((standIn, index) => {
     // With the hash in its name, no cache takes an archive for an earlier one.
@@ -176,7 +172,7 @@ function installWithNpm(folder, links, options) {
     const link = links.find(({ name }) => location.endsWith(`/node_modules/${name}`));
     if (!link || location.startsWith("..") || link.exceptions.includes(location)) continue;
     if (!isOtherPackage(`npm:${installed.name ?? link.name}`, link)) {
-      fs.rmSync(path.join(folder, location), { recursive: true, force: true });
+      removeTree(path.join(folder, location));
     }
   }
 }
@@ -196,7 +192,7 @@ function runPostponedNpmScripts(folder, options) {
     inScratchFolder((scratch) => {
       run(folder, `npm pack ${quote(resolved)} --pack-destination ${quote(scratch)} ${options}`);
       run(scratch, `tar -xzf ${quote(path.basename(findArchive(scratch)))}`);
-      fs.cpSync(path.join(scratch, "package"), installed, { recursive: true });
+      copyFolder(path.join(scratch, "package"), installed);
     });
   }
   run(folder, `npm rebuild ${options}`);
@@ -233,7 +229,7 @@ function installWithPnpm(folder, links, options, linksFolder) {
 function removeUnbuiltPnpmPackages(folder) {
   const packages = path.join(folder, "node_modules/.pnpm");
   for (const name of fs.existsSync(packages) ? fs.readdirSync(packages) : []) {
-    if (name !== "lock.yaml") fs.rmSync(path.join(packages, name), { recursive: true, force: true });
+    if (name !== "lock.yaml") removeTree(path.join(packages, name));
   }
 }
 
@@ -283,7 +279,8 @@ function leaveArchive(standIn) {
   process.env.pnpm_config_verify_deps_before_run = "false";
   inScratchFolder((scratch) => {
     const file = build(standIn, scratch, (other) => findArchive(other.archiveFolder));
-    fs.cpSync(file, path.join(standIn.archiveFolder, path.basename(file)));
+    fs.mkdirSync(standIn.archiveFolder, { recursive: true });
+    fs.copyFileSync(file, path.join(standIn.archiveFolder, path.basename(file)));
   });
 }
 

@@ -3,12 +3,12 @@
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from importlib import resources
 
 from bot.toolchains.node.link_builds import plan_build_steps
 from bot.toolchains.node.link_sources import list_new_dependencies, list_redirected_packages
 from bot.toolchains.node.options import IGNORE_SCRIPTS, list_link_options
 from bot.toolchains.node.package_json import list_declared, read_manifest
+from bot.toolchains.node.shipped_scripts import read_shipped_script
 from bot.toolchains.node.specifiers import VERSION_PATTERN, is_range
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, Pin, StandIn, Toolchain, locate_build
@@ -131,7 +131,7 @@ def _refuse_lost_sources(stand_in: StandIn, new_dependencies: Iterable[str]) -> 
 
 def _list_script_files(stand_ins: Sequence[Table]) -> dict[str, str]:
     return {
-        _SCRIPT: resources.files(__package__).joinpath("link.cjs").read_text("utf-8"),
+        **read_shipped_script(_SCRIPT),
         f"{LINKS_FOLDER}/node/stand-ins.json": json.dumps(stand_ins, indent=2),
     }
 

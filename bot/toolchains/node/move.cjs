@@ -7,10 +7,7 @@ const { execFileSync } = require("node:child_process");
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");
-
-function readJson(file) {
-  return JSON.parse(fs.readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
-}
+const { readJson, removeTree } = require("./files.cjs");
 
 // Copy the archive in `folder` to `destination`, with the version that the ranges are to be checked against.
 function copyBuild(destination, { folder, version }) {
@@ -22,13 +19,13 @@ function copyBuild(destination, { folder, version }) {
   const manifestFile = path.join(scratch, "package", "package.json");
   const manifest = readJson(manifestFile);
   if (manifest.version !== version) {
-    fs.rmSync(manifestFile);
+    removeTree(manifestFile);
     fs.writeFileSync(manifestFile, JSON.stringify({ ...manifest, version }, null, 2));
     execFileSync("tar", ["-czf", "build.tgz", "package"], { cwd: scratch });
   }
   fs.mkdirSync(path.dirname(destination), { recursive: true });
   fs.renameSync(archive, destination);
-  fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
+  removeTree(scratch);
 }
 
 // A package that nothing needs any more has no versions.

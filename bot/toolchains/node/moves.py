@@ -4,12 +4,12 @@ import json
 import posixpath
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from importlib import resources
 
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.package_json import MANIFEST, SECTIONS, format_json, parse_json, read_manifest
 from bot.toolchains.node.pins import is_address_of
+from bot.toolchains.node.shipped_scripts import read_shipped_script
 from bot.toolchains.node.specifiers import (
     VERSION_PATTERN,
     is_above_range,
@@ -52,7 +52,7 @@ class MoveSteps:
         """Let ``move.cjs`` do ``action`` for each of ``values``, if there are any."""
         if values:
             path = f"{_FOLDER}/{self.name}-{len(self.commands)}.json"
-            self.files[_SCRIPT] = resources.files(__package__).joinpath("move.cjs").read_text("utf-8")
+            self.files.update(read_shipped_script(_SCRIPT))
             self.files[path] = json.dumps(values)
             self.add_command("node", _SCRIPT, action, path)
 
