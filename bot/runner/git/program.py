@@ -169,6 +169,18 @@ class Git:
         return output
 
 
+def format_settings(settings: Mapping[str, str]) -> str:
+    """Format ``settings`` as the text of a git configuration file."""
+    lines = []
+    for name, value in settings.items():
+        section, _, rest = name.partition(".")
+        subsection, _, key = rest.rpartition(".")
+        header = f'{section} "{subsection}"' if subsection else section
+        quoted = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", " ")
+        lines.append(f'[{header}]\n\t{key} = "{quoted}"\n')
+    return "".join(lines)
+
+
 def _find_remedy(errors: str) -> str:
     """Return advice to append to git's ``errors`` if they are about a certificate or a proxy, else an empty text."""
     for pattern, remedy in _REMEDIES_BY_ERROR_PATTERN.items():

@@ -12,6 +12,8 @@ from pathlib import Path
 SERVED_FOLDER_NAME = "ecos-served"
 SERVED_ADDRESS_PATTERN = re.compile(rf"\.git(?:[/\\]|%2F)+{SERVED_FOLDER_NAME}(?:[/\\]|%2F)+[0-9]")
 """Matches the address of a served copy, which means nothing on another machine."""
+SERVED_SETTINGS_PATH = f".git/{SERVED_FOLDER_NAME}/settings"
+"""The file in a working tree with the settings that lead git to the copies."""
 _CONFIG = """\
 [core]
 \tbare = true
@@ -41,10 +43,17 @@ class ServedCopy:
             "refs/.keep": "",
             "objects/info/alternates": f"{self.objects.as_posix()}\n",
         }
-        folder = locate_served_copy(Path(), self).relative_to(".git")
+        folder = _locate_served_copy(Path(), self).relative_to(".git")
         return {(folder / name).as_posix(): text for name, text in files.items()}
 
 
-def locate_served_copy(tree: Path, copy: ServedCopy) -> Path:
+def format_served_address(tree: Path, copy: ServedCopy) -> str:
+    """Return the address from which git fetches ``copy``. From a plain path, a clone would borrow its objects."""
+    address = _locate_served_copy(tree, copy).with_suffix("").as_uri()
+    # Git for Windows does not find `file:///C:/…` if the path has an apostrophe.
+    return address.replace("file:///", "file://") if tree.drive else address
+
+
+def _locate_served_copy(tree: Path, copy: ServedCopy) -> Path:
     """Return the folder of ``copy``. Git finds it with and without its suffix, as it does on GitHub."""
     return tree / ".git" / SERVED_FOLDER_NAME / f"{copy.id}.git"

@@ -16,7 +16,7 @@ from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import SUBMODULE_MODE
 from bot.runner.git.litter import find_litter
 from bot.runner.git.pointers import find_lfs_contents, find_missing_submodules
-from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, split_nul_separated
+from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, format_settings, split_nul_separated
 from bot.runner.git.served import SERVED_FOLDER_NAME, ServedCopy
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
@@ -104,10 +104,10 @@ class WorkingTree:
             remove_tree(self._git_folder / name)
         (self._git_folder / "refs").mkdir(exist_ok=True)
         # The clone's configuration says what this file system can do.
-        config = (clone / "config").read_text("utf-8") + _format_settings({**user_settings, **_TREE_SETTINGS})
+        config = (clone / "config").read_text("utf-8") + format_settings({**user_settings, **_TREE_SETTINGS})
         # The address of a submodule may be relative to that of the branch's remote.
         remote = {"remote.github.url": url, "remote.github.pushurl": NULL_DEVICE}
-        config += _format_settings({**remote, f"branch.{self._branch}.remote": "github"})
+        config += format_settings({**remote, f"branch.{self._branch}.remote": "github"})
         self.converts_line_ends = user_settings["core.autocrlf"] != "false"
         self._write_git_file("config", config)
         # A whole path, since some libraries, such as aider's, cannot follow a relative one.
@@ -365,15 +365,3 @@ async def _read_submodule_entries(git: Git) -> dict[str, str]:
     """Return the commit of each submodule in git's index, by its path."""
     rows = (row.partition("\t") for row in split_nul_separated(await git("ls-files", "-z", "--stage")))
     return {path: entry.split(" ")[1] for entry, _, path in rows if entry.startswith(SUBMODULE_MODE)}
-
-
-def _format_settings(settings: Mapping[str, str]) -> str:
-    """Format ``settings`` as the text of a git configuration file."""
-    lines = []
-    for name, value in settings.items():
-        section, _, rest = name.partition(".")
-        subsection, _, key = rest.rpartition(".")
-        header = f'{section} "{subsection}"' if subsection else section
-        quoted = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", " ")
-        lines.append(f'[{header}]\n\t{key} = "{quoted}"\n')
-    return "".join(lines)

@@ -143,7 +143,7 @@ class SiblingBuilder:
             scratch = self._clone_folder / "build-scratch"
             job = replace(self.job, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
             job = surroundings.add_to_job(job)
-            checkout.tree.write_dependency_files(surroundings.served_copies, build.files)
+            checkout.tree.write_dependency_files(surroundings.served_copies, {**job.link.files, **build.files})
             checkout.tree.write_builds(needed)
             for command in build.preparation:
                 # It may fail for lack of a file that only the work has, and the build may not need it.

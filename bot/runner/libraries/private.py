@@ -6,8 +6,9 @@ from pathlib import Path
 
 from bot.features.runs.operations import PRIVATE_DEPENDENCIES
 from bot.features.runs.pin_arguments import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
+from bot.runner.git.program import format_settings
 from bot.runner.git.project_files import read_project_files
-from bot.runner.git.served import ServedCopy, locate_served_copy
+from bot.runner.git.served import SERVED_SETTINGS_PATH, ServedCopy, format_served_address
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import GitHost
@@ -19,6 +20,14 @@ from bot.vocabulary import RepoName
 
 
 @dataclass(frozen=True, slots=True)
+class GitRedirection:
+    """The settings that programs get for git, and the files that these name, by their path from the working tree."""
+
+    settings: tuple[tuple[str, str], ...] = ()
+    files: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
 class GitDependencies:
     """The repositories on GitHub that a project names, and the copies of the private ones that it may use."""
 
@@ -27,14 +36,18 @@ class GitDependencies:
     served: Mapping[str, ServedCopy] = field(default_factory=dict)
     """The copy for each name that has one."""
 
-    def list_git_settings(self, tree: Path, *, has_ssh: bool) -> tuple[tuple[str, str], ...]:
-        """List the settings with which git finds the dependencies from the working tree ``tree``."""
+    def plan_redirection(self, tree: Path, *, has_ssh: bool) -> GitRedirection:
+        """Return what makes git find the dependencies from the working tree ``tree``."""
         if not self.named:
-            return ()
-        addresses = {
-            name: locate_served_copy(tree, copy).with_suffix("").as_uri() for name, copy in self.served.items()
-        }
-        return tuple(self.host.build_redirections(addresses, self.named, has_ssh=has_ssh))
+            return GitRedirection()
+        addresses = {name: format_served_address(tree, copy) for name, copy in self.served.items()}
+        settings = tuple(self.host.build_redirections(addresses, self.named, has_ssh=has_ssh))
+        if not self.served:  # These hold also in a container that has the tree under another path.
+            return GitRedirection(settings)
+        # Each copy takes some 500 characters, and cmd.exe drops a variable that has more than 8,191.
+        text = "".join(format_settings({key: value}) for key, value in settings)
+        include = ("include.path", (tree / SERVED_SETTINGS_PATH).as_posix())
+        return GitRedirection((include,), {SERVED_SETTINGS_PATH: text})
 
     def build_variables(self) -> dict[str, str]:
         """Return the variables that make each toolchain fetch the served repositories with the program git."""

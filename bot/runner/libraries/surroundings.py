@@ -75,12 +75,15 @@ class Surroundings:
             job.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
         )
         has_ssh = "GIT_SSH_COMMAND" in (*job.profile.environment, *job.profile.variables)
+        redirection = self.dependencies.plan_redirection(job.workspace, has_ssh=has_ssh)
         return replace(
             job,
             link=replace(
-                link, variables={**self.dependencies.build_variables(), **self.move_variables, **link.variables}
+                link,
+                files={**redirection.files, **link.files},
+                variables={**self.dependencies.build_variables(), **self.move_variables, **link.variables},
             ),
-            git_settings=self.dependencies.list_git_settings(job.workspace, has_ssh=has_ssh),
+            git_settings=redirection.settings,
             sources=(*(sibling.remote.id for sibling in self.list_copies()), *(copy.id for copy in self.served_copies)),
             borrowed=(*(copy.objects for copy in self.served_copies), *files_outside),
         )
