@@ -80,6 +80,8 @@ class Settings:
     user: UserAuth | None = field(default=None, repr=False)
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    is_trial: bool = False
+    """Whether this is the bot of ``ecos doctor --trial``, which runs beside the person's own."""
 
     @property
     def ledger_path(self) -> Path:

@@ -47,6 +47,8 @@ class RivalDetector:
     """
 
     def __init__(self) -> None:
+        self.is_enabled = True
+        """If not, comments get no mark, so this installation neither displaces another nor gives way to one."""
         self.unchecked: dict[str, MarkSighting] = {}
         """The sightings that are not checked yet, by the comment's node id. All writes wait for them."""
         self._checked: dict[str, MarkSighting] = {}
@@ -73,7 +75,7 @@ class RivalDetector:
     def make_mark(self) -> WriterMark | None:
         """Make the writer mark for a comment that is sent now. Return None if watching has not started yet."""
         identity = self._identity
-        if identity is None or not self._started_at:
+        if identity is None or not (self.is_enabled and self._started_at):
             return None
         return WriterMark(
             took_over=identity.took_over(),
