@@ -7,9 +7,10 @@ profile.
 import json
 import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import takewhile
 from pathlib import Path
 from textwrap import dedent
 from typing import Any, Literal
@@ -23,7 +24,8 @@ SUMMARY_END_MARKER = "END SUMMARY"
 _MAX_MESSAGE_CHARACTERS = 50_000
 _QUOTA_ERROR_PATTERN = re.compile(
     r"usage limit|(?:hit|reached) your (?:\w+ )?limit|(?:hour|weekly) limit reached|credit balance is too low"
-    r"|insufficient[ _](?:quota|credits)|exceeded your (?:current )?quota|quota (?:exceeded|exhausted)"
+    r"|insufficient[ _](?:quota|credits)|exceeded your (?:\w+ )?quota|quota[ _](?:exceeded|exhausted)"
+    r"|\bno quota\b|hit (?:a|your) (?:\w+ )?rate limit|rate_limited|exceeded your copilot token usage"
     r"|rate[ _]?limit(?:[ _]?error|[ _]exceeded| reached)|resource_exhausted|quotaerror|too many requests"
     r"|\b(?:status|error):? 429\b",
     re.IGNORECASE,
@@ -34,6 +36,9 @@ _SIGN_IN_ERROR_PATTERN = re.compile(
     r"|authentication[ _]?(?:error|failed|required)|no authentication information|token has expired",
     re.IGNORECASE,
 )
+_USAGE_FOOTER_PATTERN = re.compile(r"\s*(?:Changes +\+\d+ -\d+|Total usage est:)")
+"""Matches the first line of the statistics that Copilot prints on standard error, also after a failure."""
+_FINAL_ERROR_LINES = 3
 _LOGGED_EVENT_KEYS = {
     *("text", "content", "title", "command", "file_path"),
     *("output", "aggregated_output", "message", "result"),
@@ -48,6 +53,12 @@ def classify_error(error: str) -> ExitKind | None:
     if _SIGN_IN_ERROR_PATTERN.search(error):
         return "sign-in"
     return None
+
+
+def extract_final_error(error_lines: Iterable[str]) -> str:
+    """Return a program's last words on standard error. Earlier ones may be about a fault that it got over."""
+    lines = [*takewhile(lambda line: not _USAGE_FOOTER_PATTERN.match(line), error_lines)]
+    return "\n".join(lines[-_FINAL_ERROR_LINES:])
 
 
 def parse_json_event(line: str | bytes) -> dict[str, Any] | None:
@@ -124,6 +135,10 @@ class OutputReader:
         """
         return _find_marked_summary(self._message)
 
+    def is_cause_on_stderr(self) -> bool:
+        """Return whether standard error says why the agent has failed, as it does before the first event."""
+        return not self.has_events
+
     def _extend_message(self, text: object) -> None:
         if isinstance(text, str) and len(self._message) < _MAX_MESSAGE_CHARACTERS:
             self._message += text
@@ -188,6 +203,10 @@ class JsonEventReader(OutputReader):
 class _ClaudeReader(JsonEventReader):
     _cause: ExitKind | None = None
     """The cause of failure that the latest assistant event named, if any."""
+
+    def is_cause_on_stderr(self) -> bool:
+        # When Cursor fails, its events just end, without a result.
+        return self.end is None
 
     def _handle_event(self, event: dict[str, Any]) -> None:
         if event.get("type") == "assistant":

@@ -1,7 +1,8 @@
 # The profiles that come with ecos. docs/reference/profiles.md says which of them were run.
 claude:
+  # On Windows, its shell may be the tool PowerShell. acceptEdits covers only the workspace and the added folders.
   command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, acceptEdits,
-            --allowedTools, Bash, --max-budget-usd, "{dollars}"]
+            --allowedTools, Bash, PowerShell, --add-dir, "{files}", --add-dir, "{sibling}", --max-budget-usd, "{dollars}"]
   output: claude
   variables: [ANTHROPIC_API_KEY, ANTHROPIC_AUTH_TOKEN, ANTHROPIC_BASE_URL, ANTHROPIC_MODEL,
               CLAUDE_CODE_OAUTH_TOKEN, CLAUDE_CODE_GIT_BASH_PATH, CLAUDE_CONFIG_DIR]
@@ -25,9 +26,12 @@ gemini:
   environment: {GEMINI_CLI_TRUST_WORKSPACE: "true"} # or it refuses to start in a new folder
 
 copilot:
-  command: [copilot, --allow-all-tools, --add-dir, "{files}", -p, "Do the task in the file {prompt_file}"]
+  # Its built-in server would let it use GitHub with the user's sign-in.
+  command: [copilot, --allow-all-tools, --no-ask-user, --disable-builtin-mcps,
+            --add-dir, "{files}", --add-dir, "{sibling}", -p, "Do the task in the file {prompt_file}"]
 
 cursor:
+  # By its own message, --force also trusts the workspace. Some versions refuse --trust.
   command: [cursor-agent, -p, --force, --output-format, stream-json, "Do the task in the file {prompt_file}"]
   output: claude # its last event has the same form
   variables: [CURSOR_API_KEY]

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.runner.agents import log
-from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader
+from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, classify_error
 from bot.text.secrets import SecretScanner
 
 PRINTED = "FAILED: quota exceeded, not logged in"
@@ -131,3 +131,10 @@ def test_cost_of_mini_swe_agent_comes_from_its_report_file(tmp_path: Path) -> No
     reader.poll_report_file()
 
     assert reader.dollars == 0.5
+
+
+@pytest.mark.parametrize(
+    "error", ['{"code":"quota_exceeded"}', "you've hit a rate limit", "exceeded your monthly quota", "rate_limited"]
+)
+def test_limit_of_copilot_is_a_quota(error):
+    assert classify_error(error) == "quota"
