@@ -1,12 +1,12 @@
 """Points the pins between imported clones at the simulated GitHub, and finds those that cannot move there."""
 
 import re
-import subprocess
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from itertools import permutations
 from pathlib import Path
 
+from bot.config.programs import read_program_output
 from bot.lab.git_hosting.git_server import GitServer
 from bot.lab.git_hosting.repositories import HEADS
 from bot.lab.sandbox.model.commits import tip
@@ -31,7 +31,7 @@ async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[s
     Return lines for the user, which name these commits and each pin at which a merge would wait.
     """
     repos = list(server.box.world.store.repositories.values())
-    addresses = {name: _list_addresses(server, clone) for name, clone in clones_by_name.items()}
+    addresses = {name: _list_addresses(clone) for name, clone in clones_by_name.items()}
     files_by_name = {}
     lines = []
     for repo in repos:
@@ -82,11 +82,10 @@ def find_own_pins(files: ProjectFiles, library: Library) -> list[Pin]:
     return [pin for pin in find_pins(files, library) if pin.package in declared]
 
 
-def _list_addresses(server: GitServer, clone: Path) -> list[str]:
+def _list_addresses(clone: Path) -> list[str]:
     """List the git addresses of ``clone``: that of its folder, and those of its remotes."""
-    command = ["git", "config", "--get-regexp", r"^remote\..*\.url$"]
-    listed = subprocess.run(command, cwd=clone, env=server.git.environment, capture_output=True, check=False)  # noqa: S603
-    remotes = [line.partition(" ")[2] for line in listed.stdout.decode(errors="replace").splitlines()]
+    listed = read_program_output("git", "config", "--local", "--get-regexp", r"^remote\..*\.url$", folder=clone) or ""
+    remotes = [line.partition(" ")[2] for line in listed.splitlines()]
     return [clone.resolve().as_uri(), *remotes]
 
 

@@ -15,6 +15,7 @@ from immutables import Map
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.tree import Entry, Mode, Tree, extract_files
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
+from bot.runner.git.program import NULL_DEVICE, find_git_program
 from bot.system.files import replace_file
 from bot.vocabulary import RepoId
 
@@ -25,6 +26,7 @@ TAGS = "refs/tags/"
 _SETTINGS = """
 [core]
 fsync = none
+longpaths = true
 [receive]
 autogc = false
 [transfer]
@@ -40,7 +42,7 @@ _TREE_ROW = re.compile(rb"(\d+) (\w+) (\w+)\t([^\0]+)\0")
 def plain_environment() -> dict[str, str]:
     """That of this process, but git reads none of the user's settings."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-    return kept | {"GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
+    return kept | {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM": "1"}
 
 
 @dataclass(slots=True)
@@ -63,7 +65,7 @@ class Repositories:
             config.write(_SETTINGS)
 
     def run(self, repo: RepoId, *arguments: str, given: bytes = b"", **variables: str) -> bytes:
-        command = ["git", "--git-dir=.", *arguments]
+        command = [find_git_program(os.environ.get("PATH")), "--git-dir=.", *arguments]
         environment = self.environment | variables
         return subprocess.check_output(  # noqa: S603
             command, input=given, cwd=self.path(repo), env=environment, stderr=subprocess.PIPE

@@ -66,7 +66,7 @@ def check_git_version(min_version: tuple[int, int] = MIN_GIT_VERSION) -> None:
 
 
 @lru_cache(maxsize=1)
-def _find_git_program(path: str | None) -> str:
+def find_git_program(path: str | None) -> str:
     """Return the path of git, or raise Outage. ``path`` is the value of PATH, and only serves as the cache key."""
     if (program := find_program("git")) is None:
         raise Outage("git is not on the PATH: install it")
@@ -138,7 +138,7 @@ class Git:
 
         ``stdin`` is its input, and ``ok`` lists the exit codes that are no failure. Raises Outage.
         """
-        program = _find_git_program(os.environ.get("PATH"))
+        program = find_git_program(os.environ.get("PATH"))
         environment = {**self.environment, "GIT_CONFIG_COUNT": str(len(self.settings))}
         for number, (key, value) in enumerate(self.settings.items()):
             environment |= {f"GIT_CONFIG_KEY_{number}": key, f"GIT_CONFIG_VALUE_{number}": value}
