@@ -3,6 +3,7 @@
 import sys
 
 from bot.cli.main import main as run
+from bot.system.files import raise_open_file_limit
 from bot.system.garbage_collector import freeze_and_tune_collector
 
 
@@ -12,6 +13,7 @@ def main() -> int:
     With the collector's default thresholds, collecting garbage takes a fifth of the time that imports need.
     """
     freeze_and_tune_collector()
+    raise_open_file_limit()
     return run()
 
 

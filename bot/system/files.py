@@ -11,6 +11,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+_USUAL_OPEN_FILE_LIMIT = 1024
+"""With more, a file could get a number that ``select`` cannot watch."""
 _RETRY_DELAYS_SECONDS = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0) if sys.platform == "win32" else ()
 _JUNCTION_REPARSE_TAG = 0xA0000003
 
@@ -98,6 +100,17 @@ def get_open_file_limit() -> int:
 
         limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     return limit
+
+
+def raise_open_file_limit() -> None:
+    """Let this process and its children open as many files as is usual on Linux. macOS starts them with 256."""
+    if sys.platform != "win32":
+        import resource  # noqa: PLC0415 Windows lacks it
+
+        soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+        if soft_limit < _USUAL_OPEN_FILE_LIMIT:
+            with suppress(ValueError, OSError):  # The operator or a sandbox allows fewer.
+                resource.setrlimit(resource.RLIMIT_NOFILE, (_USUAL_OPEN_FILE_LIMIT, hard_limit))
 
 
 def write_script(path: Path, content: bytes) -> None:

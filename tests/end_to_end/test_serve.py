@@ -1,6 +1,5 @@
 """``ecos serve`` as a process: startup, rejected settings, and shutdown."""
 
-import resource
 import socket
 from contextlib import AsyncExitStack
 from pathlib import Path
@@ -108,13 +107,9 @@ async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(tmp_pat
 @pytest.mark.long
 async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_file_limit(tmp_path: Path) -> None:
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (256, hard))  # what it starts from now on inherits
+    command = ("sh", "-c", 'ulimit -n 256 && exec "$0" "$@"', *FRESH_PROCESS_COMMAND)
     async with AsyncExitStack() as stack:
-        try:
-            served = await stack.enter_async_context(run_ecos_serve(given, FRESH_PROCESS_COMMAND))
-        finally:
-            resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+        served = await stack.enter_async_context(run_ecos_serve(given, command))
         url = httpx.URL(served.url)
         for _ in range(300):
             held = socket.create_connection((url.host, url.port or 0))
