@@ -45,12 +45,29 @@ def find_command(name: str, folders: Sequence[str]) -> str | None:
     """Return the path of a program that the user named, or ``None`` if it is not found.
 
     ``name`` is an absolute path, or is searched in those of ``folders`` that are absolute. The program may be
-    a batch file.
+    a batch file, or a script of PowerShell if ``name`` has its suffix.
     """
+    if is_powershell_script(name):
+        scripts = (Path(folder.strip('"'), name) for folder in (*folders, ""))
+        return next((str(path) for path in scripts if path.is_absolute() and os.access(path, os.R_OK)), None)
     suffixes = (".exe", ".com", ".cmd", ".bat") if WINDOWS else ()
     endings = ("",) if not WINDOWS or name.lower().endswith(suffixes) else suffixes
     paths = (Path(folder.strip('"'), name + ending) for folder in (*folders, "") for ending in endings)
     return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
+
+
+def is_powershell_script(name: str) -> bool:
+    return name.lower().endswith(".ps1")
+
+
+def is_batch_file(name: str) -> bool:
+    """Return whether this system would have cmd.exe run the program ``name``."""
+    return WINDOWS and name.lower().endswith((".cmd", ".bat"))
+
+
+def append_current_folder(search_path: str) -> str:
+    """Return a PATH with which a script on Windows finds its neighbours, but only after the installed programs."""
+    return f"{search_path}{os.pathsep}." if WINDOWS else search_path
 
 
 def find_unsafe_batch_argument(command: Sequence[str]) -> str | None:
@@ -58,7 +75,7 @@ def find_unsafe_batch_argument(command: Sequence[str]) -> str | None:
 
     This concerns only batch files on Windows, which are run by cmd.exe.
     """
-    if not (WINDOWS and command[0].lower().endswith((".cmd", ".bat"))):
+    if not is_batch_file(command[0]):
         return None
     return next(filter(_CMD_SPECIAL_CHARACTERS.search, command), None)
 

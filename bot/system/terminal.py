@@ -58,8 +58,11 @@ def has_terminal() -> bool:
 
 def shell_quote(word: str) -> str:
     """Quote ``word`` for the user's shell, if it needs quotes."""
-    if not WINDOWS:
-        return shlex.quote(word)
+    return format_powershell_word(word) if WINDOWS else shlex.quote(word)
+
+
+def format_powershell_word(word: str) -> str:
+    """Quote ``word`` for PowerShell, if it needs quotes."""
     return word if _UNQUOTED_WORD_PATTERN.fullmatch(word) else _quote_for_powershell(word)
 
 

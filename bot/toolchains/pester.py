@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 
+from bot.system.powershell import POWERSHELL_OPTIONS, POWERSHELL_PROGRAMS
 from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.project_command import Command
 from bot.toolchains.project_folders import list_project_folders
@@ -26,10 +27,10 @@ class Pester(BasicToolchain):
         return any(path.lower().endswith(".tests.ps1") for path in files.paths)
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
-        program = next(filter(has_program, ("pwsh", "powershell")), None)
+        program = next(filter(has_program, POWERSHELL_PROGRAMS), None)
         if program is None:
             return None
-        start = (program, "-NoProfile", "-NonInteractive", "-ExecutionPolicy", "Bypass", "-Command")
+        start = (program, *POWERSHELL_OPTIONS)
         install = f"{_INSTALL_PROVIDER}; {_INSTALL}" if program == "powershell" else _INSTALL
         return Proposal(
             setup=((*start, f"if ({_LACKS_PESTER}) {{ {install} }}"),),

@@ -127,14 +127,16 @@ async def test_command_that_a_signal_ends_has_no_names(job):
     assert (report.has_names, report.failing) == (False, ("café",))
 
 
-def test_tests_get_the_persons_colours_and_encodings_and_agents_do_not(job):
+def test_tests_get_the_persons_colours_and_encodings_and_agents_only_the_encodings(job):
     job = add_environment_variables(replace(job, environment={}), FORCE_COLOR="1", PYTHONUTF8="1", LC_TIME="fr_FR")
     names = {"FORCE_COLOR", "PYTHONUTF8", "LC_TIME", "NO_COLOR", "TERM", "PYTHONIOENCODING"}
     assert names & {*job.build_environment(agent=False)} == {"FORCE_COLOR", "PYTHONUTF8", "LC_TIME"}
-    assert names & {*job.build_environment(agent=True)} == {"NO_COLOR", "TERM", "PYTHONIOENCODING"}
+    assert names & {*job.build_environment(agent=True)} == {"NO_COLOR", "TERM", "PYTHONUTF8", "PYTHONIOENCODING"}
+    with_acp = replace(job, profile=replace(job.profile, acp=True))
+    assert names & {*with_acp.build_environment(agent=True)} == {"NO_COLOR", "TERM", "PYTHONUTF8"}
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "cp1252", "cp850"])
 def test_output_is_read_in_each_code_page_of_a_french_windows(encoding):
-    text = "Terminé, déjà très reçu"
+    text = "Terminé, déjà très reçu. Échec du contrôle\xa0: «\xa0coût\xa0», où"
     assert decode_program_output(text.encode(encoding), ("cp1252", "cp850")) == text

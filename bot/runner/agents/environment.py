@@ -24,16 +24,16 @@ FIXED_VARIABLES = {
     "GIT_SSH_COMMAND": "false",
     "GIT_EDITOR": "true",
     # As with `git -c`. GIT_CONFIG_VALUE_0 would be empty, and the shells of Windows drop empty variables.
-    _GIT_SETTINGS_VARIABLE: "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
+    _GIT_SETTINGS_VARIABLE: "'credential.helper=' 'core.askPass=' 'http.extraHeader=' 'core.longpaths=true'",
 }
 """The variables that are always set to the same values, so that programs run without a terminal or git credentials."""
-AGENT_OUTPUT_VARIABLES = {"TERM": "dumb", "NO_COLOR": "1", "PYTHONIOENCODING": "utf-8"}
-"""The settings for colours and encodings that an agent gets. Other programs get the person's own."""
-_OUTPUT_VARIABLES = (
+AGENT_COLOUR_VARIABLES = {"TERM": "dumb", "NO_COLOR": "1"}
+"""The settings for colours that an agent gets. Other programs get the person's own."""
+_COLOUR_VARIABLES = (
     *("TERM", "COLORTERM", "NO_COLOR", "FORCE_COLOR", "CLICOLOR", "CLICOLOR_FORCE"),
     *("PY_COLORS", "PYTHON_COLORS", "NODE_DISABLE_COLORS", "CARGO_TERM_COLOR"),
-    *("PYTHONUTF8", "PYTHONIOENCODING", "PYTHONLEGACYWINDOWSSTDIO", "PYTHONCOERCECLOCALE"),
 )
+_ENCODING_VARIABLES = ("PYTHONUTF8", "PYTHONIOENCODING", "PYTHONLEGACYWINDOWSSTDIO", "PYTHONCOERCECLOCALE")
 _LOCALE_VARIABLES = (
     *("LANGUAGE", "LC_COLLATE", "LC_MESSAGES", "LC_MONETARY", "LC_NUMERIC", "LC_TIME"),
     *("LC_ADDRESS", "LC_IDENTIFICATION", "LC_MEASUREMENT", "LC_NAME", "LC_PAPER", "LC_TELEPHONE"),
@@ -59,9 +59,14 @@ def select_base_variables(environment: Mapping[str, str]) -> dict[str, str]:
     return selected | proxies | {"PATH": os.pathsep.join(absolute)}
 
 
-def select_output_variables(environment: Mapping[str, str]) -> dict[str, str]:
-    """Return the person's own settings for colours and encodings."""
-    return {name: environment[name] for name in _OUTPUT_VARIABLES if name in environment}
+def select_colour_variables(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the person's own settings for colours."""
+    return {name: environment[name] for name in _COLOUR_VARIABLES if name in environment}
+
+
+def select_encoding_variables(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the person's own settings for encodings."""
+    return {name: environment[name] for name in _ENCODING_VARIABLES if name in environment}
 
 
 def select_locale_variables(environment: Mapping[str, str]) -> dict[str, str]:

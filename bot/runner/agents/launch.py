@@ -4,7 +4,7 @@ import hashlib
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
@@ -14,7 +14,14 @@ from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.system.places import find_command, find_unsafe_batch_argument
+from bot.system.places import (
+    append_current_folder,
+    find_command,
+    find_unsafe_batch_argument,
+    is_batch_file,
+    is_powershell_script,
+)
+from bot.system.powershell import POWERSHELL_PROGRAMS, build_script_arguments
 from bot.system.terminal import shell_join
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 from bot.toolchains.project_command import Command, ProjectCommand
@@ -31,6 +38,7 @@ _SANDBOX_SYSTEM_PATHS = (
 AGENT_FILES_FOLDER = "files"
 FAILED_OUTPUT_NAME = "failed-tests.txt"
 """The name under which the agent gets the output of the last attempt's tests, beside its prompt."""
+KILO_ADVICE = "Kilo's extension for the editor is not enough: `npm install --global @kilocode/cli` installs its program"
 _LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ",", "PIP_CONSTRAINT": " ", "UV_CONSTRAINT": " "}
 """The variables of links that hold lists, each with its separator."""
 
@@ -232,22 +240,46 @@ class LaunchJob:
         """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
         folders = os.get_exec_path(self.build_environment(agent=False))
-        program = find_command(name, [str(self.working_folder)] if is_relative_program(name) else folders)
-        if program is None and is_relative_program(name):
-            raise ProgramNotInWorkspace(f"the repository has no program {quote_for_error(name)}")
-        if program is None:
-            raise CannotStart(
-                f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
-                "executable: install it, or write its whole path in the profile",
-                name,
-            )
-        if unsafe_word := find_unsafe_batch_argument((program, *command[1:])):
+        program = self._locate_program(name, folders)
+        arguments = command[1:]
+        if is_powershell_script(program):
+            arguments = build_script_arguments((program, *arguments))
+            shell = next((shell for shell in POWERSHELL_PROGRAMS if find_command(shell, folders)), "pwsh")
+            program = self._locate_program(shell, folders)
+        if unsafe_word := find_unsafe_batch_argument((program, *arguments)):
             raise CannotStart(
                 f"{program} is a batch file, and cmd.exe would interpret {quote_for_error(unsafe_word)}: "
                 "remove & | < > ^ % ! "
                 "and quotes from it, or name the program that the batch file starts"
             )
-        return program, *command[1:]
+        return program, *arguments
+
+    def _locate_program(self, name: str, folders: Sequence[str]) -> str:
+        """Return the path of the program ``name``, in one of ``folders`` or in the repository. Raises CannotStart."""
+        if not is_relative_program(name):
+            if program := find_command(name, folders):
+                return program
+            if not self._may_be_repository_script(name):
+                advice = f". {KILO_ADVICE}" if Path(name).stem in ("kilo", "kilocode") else ""
+                raise CannotStart(
+                    f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
+                    f"executable: install it, or write its whole path in the profile{advice}",
+                    name,
+                )
+        if program := find_command(name, [str(self.working_folder)]):
+            return program
+        if os.path.lexists(self.working_folder / name):
+            raise ProgramNotInWorkspace(
+                f"{quote_for_error(name)} is not executable here: make it so, or put its interpreter before it"
+            )
+        raise ProgramNotInWorkspace(f"the repository has no program {quote_for_error(name)}")
+
+    def _may_be_repository_script(self, name: str) -> bool:
+        """Return whether ``name`` is a set-up or test command such as ``test.cmd``, which needs no ``./``."""
+        profile = self.profile
+        own_programs = (*profile.command[:1], *profile.wrapper[:1], *profile.cleanup[:1])
+        is_script = is_batch_file(name) or is_powershell_script(name)
+        return is_script and name == Path(name).name and name not in own_programs
 
     def build_environment(self, *, agent: bool) -> dict[str, str]:
         """Build the whole environment of a program, which is the agent if ``agent`` is true. Raises CannotStart."""
@@ -257,6 +289,8 @@ class LaunchJob:
         }
         if not agent:
             machine_variables |= environment.select_locale_variables(self.environment)
+        if not (agent or self.profile.has_wrapper):
+            machine_variables["PATH"] = append_current_folder(machine_variables["PATH"])
         if self.siblings:  # They have no `.git`, and a folder above them may be a repository.
             machine_variables["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
         return machine_variables | self._build_portable_variables(agent=agent)
@@ -269,7 +303,7 @@ class LaunchJob:
             raise CannotStart(str(error)) from None
         from_profile = {name: self._expand_placeholders(text) for name, text in self.profile.environment.items()}
         variables = (
-            (environment.AGENT_OUTPUT_VARIABLES if agent else environment.select_output_variables(self.environment))
+            self._select_output_variables(agent=agent)
             | environment.FIXED_VARIABLES
             # By the folder's name, Docker Compose would share containers and volumes with the user's own clone.
             | {"COMPOSE_PROJECT_NAME": self.id}
@@ -283,6 +317,16 @@ class LaunchJob:
         return variables | {
             name: f"{variables.get(name, '')} {options}".lstrip() for name, options in self.added_options
         }
+
+    def _select_output_variables(self, *, agent: bool) -> dict[str, str]:
+        """Return the settings for colours and encodings."""
+        encodings = environment.select_encoding_variables(self.environment)
+        if not agent:
+            return environment.select_colour_variables(self.environment) | encodings
+        # The tests that an agent runs inherit this, so only one that may be written in Python gets it.
+        if not self.profile.acp and self.profile.output in ("text", "mini"):
+            encodings["PYTHONIOENCODING"] = "utf-8"
+        return environment.AGENT_COLOUR_VARIABLES | encodings
 
     def _add_to_profile_variables(self, variables: Mapping[str, str]) -> dict[str, str]:
         """Return the variables of ``link``. A list among them continues with the profile's own value."""

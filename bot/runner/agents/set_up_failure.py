@@ -1,8 +1,12 @@
 """Defines the failure of a set-up, of a link, or of a sibling's build."""
 
+import re
 from dataclasses import dataclass
 
 from bot.toolchains.project_command import ProjectCommand
+
+_LONG_PATH_PATTERN = re.compile(r"WinError 206|os error 206|Filename too long|Windows Long Path")
+"""Matches what Python, uv, git and pip say at the 260 characters that Windows allows by default."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,4 +30,8 @@ class SetUpFailure:
     @property
     def cause(self) -> str:
         """The clause that follows ``detail`` to say why the command has failed. It is empty if that is unknown."""
-        return f", since it has no access to {self.unreadable}" if self.unreadable else ""
+        if self.unreadable:
+            return f", since it has no access to {self.unreadable}"
+        if _LONG_PATH_PATTERN.search(self.output):
+            return ", since a path is too long: turn on LongPathsEnabled in Windows"
+        return ""

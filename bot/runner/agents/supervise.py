@@ -27,6 +27,7 @@ from bot.runner.agents.output import (
     JsonEventReader,
     OutputReader,
     classify_error,
+    extract_final_error,
 )
 from bot.runner.agents.suite_output import SuiteOutput
 from bot.runner.agents.summary import SummaryStore
@@ -250,7 +251,7 @@ class _SupervisedProgram:
         self.process = ProcessTree(
             job.resolve_program(command), self._variables, job.working_folder, errors=PIPE, mark=job.id
         )
-        self._last_error_lines = deque[str](maxlen=3)
+        self._last_error_lines = deque[str](maxlen=30)
         self._has_printed = False
         self._loop_watch = LoopWatch(job.workspace)
         self._reader_tasks: list[asyncio.Task[None]] = []
@@ -386,15 +387,14 @@ class _SupervisedProgram:
             return reader.end, _EXIT_DESCRIPTIONS[reader.end]
         if not exit_code and not self.session:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
-        errors = "\n".join(self._last_error_lines)
+        errors = extract_final_error(self._last_error_lines)
         is_wrapper_error = "bwrap: " in errors if profile.bubblewrap else exit_code in (125, 126, 127)
         if profile.has_wrapper and is_wrapper_error and not (self._has_printed or self.is_cleanup):
             raise CannotStart(
                 f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
                 "says why. Check that the program exists inside the wrapper"
             )
-        # An agent that gives up before its first event says why on standard error.
-        if self._is_agent and not reader.has_events and (cause := classify_error(errors)):
+        if self._is_agent and reader.is_cause_on_stderr() and (cause := classify_error(errors)):
             return cause, _EXIT_DESCRIPTIONS[cause]
         # Only now: an agent may use the same code when it succeeds and when it cannot sign in.
         if succeeded and not self.session:
@@ -414,13 +414,10 @@ class _SupervisedProgram:
             buffer += data
             if b"\n" in data or len(buffer) > MAX_EVENT_BYTES:
                 end = buffer.rfind(b"\n") if b"\n" in data else len(buffer)
-                await handle_lines(self._decode(buffer[:end]).split("\n"), False)
+                await handle_lines(decode_program_output(buffer[:end]).split("\n"), False)
                 del buffer[: end + 1]
             await asyncio.sleep(0)  # a flood must not keep other slots from renewing their claims
-        await handle_lines([self._decode(buffer)] if buffer else [], True)
-
-    def _decode(self, data: bytearray) -> str:
-        return data.decode(errors="replace") if self._is_agent else decode_program_output(data)
+        await handle_lines([decode_program_output(buffer)] if buffer else [], True)
 
     async def _handle_stdout(self, lines: list[str], is_last: bool) -> None:
         self._has_printed |= bool(lines)

@@ -103,7 +103,7 @@ _WINDOWS_SENTENCES = """\
 This machine runs Windows, although the project's instructions may be for Linux. ecos may not find `sh`, `bash`,
   `make`, `cp` or `python3` even if your own shell has them, and it cannot start `copy` or a `.sh` file. Run what such
   scripts would run, and copy a file with `python -c` or `node -e`. Write `npm`, not `npm.cmd`; the arguments of such
-  batch files cannot have quotes or any of `& | < > ^ % !`. Start a `.ps1` file with `powershell -NoProfile -File`."""
+  batch files cannot have quotes or any of `& | < > ^ % !`. Name a `.ps1` or `.cmd` file itself as the program."""
 _WRAPPER_SENTENCES = """\
 The commands run in the same container or sandbox as you. Find out which system and which programs it has. Only the
   checkout is kept from one command to the next."""
