@@ -152,3 +152,8 @@ def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
 
     assert "Script fix, with these limits: 1 attempt per issue." in describe_settings(preflight)
     assert not list_repository_rows(preflight, (), (), Language.ENGLISH, can_edit=True)[0].can_search
+
+
+def test_preflight_calls_a_profile_that_is_no_script_an_agent():
+    preflight = Preflight(agents=(PlannedAgent("kilo", ProfileLimits(attempts=3), is_connected=True),))
+    assert describe_settings(preflight)[0].startswith("Agent kilo, ")

@@ -25,7 +25,7 @@ MAX_SINGLE_WARNINGS = 3
 
 def _render(macro: str, language: Language, **values: str | bool) -> str:
     # GitHub's escapes would garble paths and commands. No sentence that has any goes there.
-    verbatim = {name: Markdown(value) for name, value in values.items()}
+    verbatim = {name: Markdown(value) if isinstance(value, str) else value for name, value in values.items()}
     return str(getattr(TEXTS[language], macro)(**verbatim))
 
 
