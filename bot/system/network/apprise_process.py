@@ -30,7 +30,8 @@ def handle_request(request: Request) -> str:
         return "Apprise does not know this address, or cannot use it on this system"
     if not request.body:
         return ""
-    result = Apprise(service).notify(request.body, request.title, body_format=NotifyFormat.TEXT)
+    body = _fit_lines(request.body, service.body_max_line_count)
+    result = Apprise(service).notify(body, request.title, body_format=NotifyFormat.TEXT)
     if result:
         return ""
     # Apprise's own words may quote a part of the address, so only the status is taken from them.
@@ -38,6 +39,14 @@ def handle_request(request: Request) -> str:
     if status := re.search(r"\berror=([45]\d\d)\b", log):
         return f"{service.service_name} answered with status {status[1]}"
     return f"{service.service_name} could not be reached, or refused the message"
+
+
+def _fit_lines(body: str, max_lines: int) -> str:
+    """Shorten ``body`` to ``max_lines``, unless that is 0. Apprise would drop the last line, which has the link."""
+    lines = body.splitlines()
+    if 0 < max_lines < len(lines):
+        return "\n".join((*lines[: max_lines - 1], lines[-1]))
+    return body
 
 
 def _configure_network(address: str) -> None:
