@@ -28,6 +28,7 @@ from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload
+from bot.system import battery
 from bot.system.garbage_collector import freeze_and_tune_collector, pause_garbage_collector
 from tests.choice import list_redundant_cases
 from tests.cluster import etcd_servers
@@ -87,6 +88,7 @@ def pytest_configure(config: pytest.Config) -> None:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
     os.environ["WAKEPY_FAKE_SUCCESS"] = "yes"  # No test takes the wake lock of this machine.
+    battery.POWER_SUPPLIES = Path(os.devnull)
     # No folder can be in it, so wider fixtures find no demo and announce none.
     os.environ[STATE_HOME_VARIABLE] = os.devnull
 

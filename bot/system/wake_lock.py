@@ -1,9 +1,16 @@
 """Keeps the machine from going to sleep when it is idle. The screen may still turn off and lock."""
 
-from collections.abc import Callable
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from threading import Event, Thread
 
+from bot.system.clock import wall_clock
+
 RELEASE_TIMEOUT_SECONDS = 5
+TICK_SECONDS = 2
+MAX_TICK_SECONDS = 10
+"""If a tick takes longer than this, the machine has slept in spite of the lock."""
 
 
 class WakeLock:
@@ -32,8 +39,33 @@ class WakeLock:
             self._thread = None
 
     def _hold_until(self, released: Event) -> None:
-        from wakepy import keep  # noqa: PLC0415 most starts never need it
+        # Windows ends all requests when the user closes the lid, so they are made again after each sleep.
+        while True:
+            with _hold_system_lock() as is_granted:
+                self._on_answer(is_granted)
+                _wait_for_release_or_sleep(released)
+            if released.is_set():
+                return
 
-        with keep.running(on_fail="pass") as mode:
-            self._on_answer(mode.active)
-            released.wait()
+
+@contextmanager
+def _hold_system_lock() -> Iterator[bool]:
+    """Hold the lock during the block, and yield whether the system granted it."""
+    from wakepy import keep  # noqa: PLC0415 most starts never need it
+
+    with ExitStack() as stack:
+        mode = stack.enter_context(keep.running(on_fail="pass"))
+        is_granted = bool(mode.active)
+        # In spite of wakepy's lock, Modern Standby pauses programs when the screen turns off.
+        if sys.platform == "win32" and mode.result.real_success:
+            from bot.system.windows_power import hold_power_requests  # noqa: PLC0415 only Windows can import it
+
+            is_granted = stack.enter_context(hold_power_requests("ecos has a run or a merge in progress"))
+        yield is_granted
+
+
+def _wait_for_release_or_sleep(released: Event) -> None:
+    while True:
+        tick_start = wall_clock()
+        if released.wait(TICK_SECONDS) or wall_clock() - tick_start > 1000 * MAX_TICK_SECONDS:
+            return

@@ -19,7 +19,7 @@ MAX_UNANSWERED_POLLS = 24
 """For how many polls the bot's last answer still counts, so that the machine does not sleep while the bot restarts."""
 MAX_POLLS_FOR_MESSAGE = 60
 """For how many polls after the end of the work an unsent message keeps the machine awake."""
-GRANTED_NOTICE = "This machine stays awake while the work goes on. It still sleeps if you close the lid."
+GRANTED_NOTICE = "This machine stays awake while the work goes on. Leave a laptop open and plugged in."
 REFUSED_NOTICE = (
     "The system refused to keep this machine awake, and work stops while it sleeps. "
     f"Turn off sleep in its power settings; {KEEP_AWAKE_VARIABLE}=no then hides this line."

@@ -43,6 +43,7 @@ class Problem(StrEnum):
     OUTSIDE_USERS = "outside-users"
     WRITE_LIMIT = "write-limit"
     LOW_DISK = "low-disk"
+    ON_BATTERY = "on-battery"
     NOT_CHECKED = "not-checked"
 
 

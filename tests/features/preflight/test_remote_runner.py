@@ -9,9 +9,11 @@ from dataclasses import replace
 import pytest
 
 from bot.api.rpc.caller import BotAddress
+from bot.features.preflight.in_proposal.texts import render_preflight
 from bot.features.preflight.jobs import BaseState, MachineOrder
 from bot.features.preflight.operations import BASE_TESTS, CHECK, SEARCH
-from bot.features.preflight.report import BaseTest, PreflightRequest, Problem, SearchRequest
+from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest, Problem, SearchRequest
+from bot.features.preflight.reported import select_rows
 from bot.features.preflight.texts import describe_finding
 from bot.features.runs.jobs.arguments import JobOrder, LeasedJob
 from bot.messaging.jsonrpc import Nothing
@@ -21,7 +23,8 @@ from bot.runner.jobs.kinds import base_test
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.jobs.session import JobSession
 from bot.runner.testing.base_results import digest_conditions, fetch_default_branch
-from bot.vocabulary import Duration
+from bot.system import battery
+from bot.vocabulary import Duration, Language
 from tests.end_to_end.process import ecos
 from tests.runner.planning_harness import PLAN, open_planner
 
@@ -100,3 +103,18 @@ async def test_little_room_on_the_disk_is_one_finding_and_starts_no_test(planner
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.LOW_DISK)
     assert "only 120 MB free" in describe_finding(finding)
     assert not report.bases
+
+
+async def test_battery_is_one_finding_and_holds_up_no_test(planner, tmp_path, monkeypatch):
+    monkeypatch.setattr(battery, "POWER_SUPPLIES", tmp_path / "power")
+    (tmp_path / "power/BAT0").mkdir(parents=True)
+    (tmp_path / "power/BAT0/status").write_text("Discharging\n")
+    order = MachineOrder(("shop/api",), test_bases=True)
+
+    report = select_rows(await check_machine(planner.machine.parts, order), order, "far")
+
+    (finding,) = (finding for finding in report.findings if finding.problem is Problem.ON_BATTERY)
+    assert report.bases
+    for language in Language:
+        assert " batter" in describe_finding(finding, language)
+        assert " batter" in render_preflight(Preflight(order.repositories, findings=(finding,)), language)

@@ -1,4 +1,4 @@
-"""Checks this machine for a preflight: profiles, test commands, the runner's token and the disk."""
+"""Checks this machine for a preflight: profiles, test commands, the runner's token, the disk and the battery."""
 
 import asyncio
 import re
@@ -28,6 +28,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.profiles.recorded import load_local_script, load_recorded_profile
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
+from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.vocabulary import RepoName
 
@@ -60,6 +61,8 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
     findings += chain.from_iterable(
         await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
     )
+    if await asyncio.to_thread(is_on_battery):
+        findings.append(PreflightFinding(Problem.ON_BATTERY))
     return MachineReport(
         commands=tuple(
             describe_commands(profile, name, parts.folder, parts.settings)
