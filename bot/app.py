@@ -27,7 +27,7 @@ from bot.api.operation import HandlerParts
 from bot.api.operator import OperatorEndpoint, dispatch_operator_request
 from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator_routes
 from bot.cluster.group.ownership import require_standalone_ledger
-from bot.config.folder import get_own_writes_path, get_sessions_path, load_or_create_replica_id
+from bot.config.folder import get_own_writes_path, get_sessions_path, get_sleeps_path, load_or_create_replica_id
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
@@ -91,6 +91,7 @@ from bot.state.model import State
 from bot.system.checked_clock import TOLERANCE_MS, CheckedClock
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
+from bot.system.sleeps import Sleep, save_sleep
 from bot.system.supervisor import TaskSupervisor
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookSettings
@@ -274,6 +275,7 @@ class Bot:
             folded=self._notify_parts_of_fold,
             session=self.sessions.read_contents,
             machine=machine_clock,
+            on_sleep=self._record_sleep,
             as_user=settings.user is not None,
             pages=settings.item_link_base_url,
             lookout=self._attribution.rival_detector,
@@ -309,6 +311,7 @@ class Bot:
         self._own_writes = LazyDatabase(path, SCHEMA, RECOVERY_ADVICE)
         journal = OwnWriteJournal(self._own_writes.execute, os.urandom(32)) if as_user or path.exists() else None
         self._attribution = AuthorRewriter(AuthorshipResolver(journal, lambda: self.state))
+        self._attribution.rival_detector.is_enabled = not self.settings.is_trial
         if journal is None or not as_user:
             return self.github
         sealing = SealingGitHub(self.github, self._attribution, journal, now)
@@ -356,6 +359,11 @@ class Bot:
             clock.request_github_time = self.github.request_server_date
             clock.on_correction = self.shell.handle_clock_correction
             clock.on_tick = self.shell.run_due_timers
+
+    def _record_sleep(self, began: Instant, ended: Instant) -> None:
+        # At first the clock counts from the end of the log, so its first jump only makes up for a stop.
+        if self.clock is not None and self.clock.has_github_answered:
+            save_sleep(get_sleeps_path(self.settings.data_dir), Sleep(began, ended))
 
     def _register_metrics(self) -> None:
         self.registry = CollectorRegistry()

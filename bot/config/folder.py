@@ -77,6 +77,11 @@ def get_notifications_path(folder: Path) -> Path:
     return folder / "notifications.json"
 
 
+def get_sleeps_path(folder: Path) -> Path:
+    """Return the path of the file that says when this machine slept."""
+    return folder / "sleeps.txt"
+
+
 def get_settings_path(folder: Path) -> Path:
     """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
@@ -129,6 +134,7 @@ def list_private_files(folder: Path) -> list[Path]:
         get_dashboard_memory_path,
         get_notifications_path,
         get_settings_path,
+        get_sleeps_path,
     )
     other_paths = (get_path(folder) for get_path in file_getters)
     data_folders = (folder, *sorted(get_local_group_path(folder).glob("members/*")))

@@ -48,7 +48,8 @@ class CheckedClock:
         self._offset_ms = min(machine_clock(), last_log_time() or machine_clock()) - monotonic_clock()
         """What to add to the monotonic clock to get this clock's own count of the time."""
         self._is_log_empty = last_log_time() is None
-        self._has_github_answered = False
+        self.has_github_answered = False
+        """Whether GitHub has told the time. This is still false during the correction that its first answer causes."""
         self._is_in_doubt = False
         self._does_github_disagree = False
         self._has_warned = False
@@ -83,13 +84,13 @@ class CheckedClock:
         self._does_github_disagree = not _are_within_tolerance(machine_time, github_time)
         if not self._does_github_disagree:
             self._set_time(machine_time)
-        elif not self._has_github_answered:  # the log may be old, or dated by the same wrong clock
+        elif not self.has_github_answered:  # the log may be old, or dated by the same wrong clock
             self._set_time(min(github_time, max(machine_time, self._last_log_time() or 0)))
         elif not _are_within_tolerance(
             median_time := sorted((machine_time, counted_time, github_time))[1], counted_time
         ):
             self._set_time(median_time)
-        self._has_github_answered = True
+        self.has_github_answered = True
 
     async def verify_at_start(self) -> None:
         """Ask GitHub for the time, unless the log confirms the machine's clock.
@@ -108,11 +109,11 @@ class CheckedClock:
         rounds = 0
         while True:
             await asyncio.sleep(COMPARISON_INTERVAL_SECONDS)
-            if not self._has_github_answered:
+            if not self.has_github_answered:
                 self._adopt_log_time()
             self._update_doubt()
             self.on_tick()
-            rounds = rounds + 1 if self._is_in_doubt or not self._has_github_answered else 0
+            rounds = rounds + 1 if self._is_in_doubt or not self.has_github_answered else 0
             if rounds in FIRST_REQUEST_ROUNDS or (rounds and not rounds % ROUNDS_PER_REQUEST):
                 await self.request_github_time()
             self.fault = None

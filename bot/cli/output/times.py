@@ -43,6 +43,13 @@ def format_output_time(instant: Instant, pattern: str) -> str:
     return datetime.fromtimestamp(instant / 1000, UTC).strftime(pattern)
 
 
+def format_duration(seconds: int) -> str:
+    hours, minutes = divmod(seconds // 60, 60)
+    if hours:
+        return f"{hours} h {minutes} min"
+    return f"{minutes} min" if minutes else f"{seconds} s"
+
+
 def _is_output_a_terminal() -> bool:
     # While it shows a live table, Rich replaces the stream with one that never says so.
     return getattr(sys.stdout, "rich_proxied_file", sys.stdout).isatty()

@@ -1,6 +1,6 @@
 """``ecos brief``: prints at most seven lines on what needs a person's attention. It changes nothing."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TypedDict
 
@@ -10,8 +10,10 @@ from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_facts
 from bot.cli.output.formatting import parse_since_option, print_safe_text, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
-from bot.cli.output.times import format_output_time, localize_times
+from bot.cli.output.times import format_duration, format_output_time, localize_times
 from bot.cli.terminal import json_option, pass_environment
+from bot.config.folder import get_sleeps_path
+from bot.config.variables import get_data_dir
 from bot.features.awareness.needs import Entry, collect_needs, describe_entry, list_advice, select_brief_entries
 from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.awareness.signal import FIGURE_NAMES
@@ -20,6 +22,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
+from bot.system.sleeps import Sleep, load_sleeps
 from bot.vocabulary import DAY, Instant, IssueRef
 
 
@@ -59,10 +62,18 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         entries = [entry for entry in entries if entry.since is None or entry.since >= start]
         lines = [(entry, 0) for entry in entries] if everything else select_brief_entries(entries)
         silence_count = len(list_silences(audience))
+        sleeps = _list_sleeps(environment, Instant(wall_clock() - DAY) if since is None else start)
         if wants_json():
             data = [_build_json_entry(entry, similar_count, audience) for entry, similar_count in lines]
             show_result(
-                {"as_of": now, "signals": len(entries), "silences": silence_count, "lines": data, "stale": staleness}
+                {
+                    "as_of": now,
+                    "signals": len(entries),
+                    "silences": silence_count,
+                    "lines": data,
+                    "stale": staleness,
+                    "sleeps": [sleep._asdict() for sleep in sleeps],
+                }
             )
         elif lines:
             rows = [_build_row(entry, similar_count, audience) for entry, similar_count in lines]
@@ -70,8 +81,22 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show_table(("rule", "since", "what"), rows, piped_text)
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
+        if sleeps and not wants_json():
+            print_safe_text(_describe_sleeps(sleeps), err=True)
         if silence_count and not wants_json():
             print_safe_text(f"Silences in force: {silence_count}. `ecos silenced` lists them.", err=True)
+
+
+def _list_sleeps(environment: Mapping[str, str], since: Instant) -> list[Sleep]:
+    sleeps = load_sleeps(get_sleeps_path(get_data_dir(environment)))
+    return [sleep for sleep in sleeps if sleep.ended >= since]
+
+
+def _describe_sleeps(sleeps: Sequence[Sleep]) -> str:
+    total = format_duration(sum(sleep.ended - sleep.began for sleep in sleeps) // 1000)
+    amount = f"{len(sleeps)} times, for {total} in all" if len(sleeps) > 1 else f"for {total}"
+    period = f"between {format_minute(sleeps[0].began)} and {format_minute(sleeps[-1].ended)}"
+    return localize_times(f"This machine slept {amount}, {period}. Work waits while it sleeps.")
 
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:

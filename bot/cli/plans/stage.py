@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
+from bot.cli.output.times import format_duration
 from bot.features.awareness.stage.description import StageDescription, describe_plan_stage
 from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.position import PlanCondition
@@ -34,14 +35,7 @@ def format_headline(stage: StageDescription, usage: PlanUsage) -> str:
     label = "" if stage.condition in _CONDITIONS_NAMED_BY_HEADLINE else f"{stage.label}: "
     parts = [label + stage.headline, *stage.details]
     if usage.seconds:
-        parts.append(_format_duration(usage.seconds))
+        parts.append(format_duration(usage.seconds))
     if usage.dollars:
         parts.append(f"{'at most ' if usage.is_cost_estimated else ''}${usage.dollars:.2f}")
     return " · ".join(parts)
-
-
-def _format_duration(seconds: int) -> str:
-    hours, minutes = divmod(seconds // 60, 60)
-    if hours:
-        return f"{hours} h {minutes} min"
-    return f"{minutes} min" if minutes else f"{seconds} s"

@@ -213,6 +213,8 @@ class WorkerContext:
             self._latest_time = reported
             if self.limits.asleep and previous and reported - previous > self.limits.asleep:
                 self.record_absence(self.contact.lost_at if self.contact.is_offline else previous)
+                if reported - previous >= MIN_ABSENCE:
+                    self._ports.on_sleep(previous, reported)
         elif is_beyond_clock_skew(self._latest_time, reported):
             self._pacer.set_clock_back(Duration(self._latest_time - reported))
             self._latest_time = reported

@@ -53,6 +53,8 @@ class Ports:
     library: PaperLibrary = PaperLibrary()
     machine: Callable[[], Instant] | None = None
     """The machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept."""
+    on_sleep: Callable[[Instant, Instant], None] = lambda *_: None
+    """Called with the times before and after a jump of ``now`` that counts as an absence."""
     as_user: bool = False
     """Whether ``github`` has a user's token."""
     attributed: Callable[[bytes], bytes] = lambda payload: payload

@@ -15,6 +15,7 @@ from structlog.testing import capture_logs
 
 from bot.app import ReplicaAdapters
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings
+from bot.config.folder import get_sleeps_path
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
 from bot.dashboard.service import derive_cookie_key
@@ -181,6 +182,30 @@ async def test_waking_from_system_sleep_extends_claims_and_logs_no_warning(tmp_p
     assert claim.extra // HOUR == 9
     assert isinstance(page, GitHubAnswer), "no worker is there, and none is waited for"
     assert [line for line in logs if line["log_level"] != "info"] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_steady_clock_run_on", [False, pytest.param(True, marks=pytest.mark.long)])
+async def test_brief_tells_of_a_sleep_but_not_of_a_stop(tmp_path: Path, has_steady_clock_run_on: bool) -> None:
+    skipped_ms = 0
+
+    def now() -> Instant:
+        return Instant(wall_clock() + skipped_ms)
+
+    clocks = ReplicaAdapters(now, steady=lambda: monotonic_clock_ms() + skipped_ms * has_steady_clock_run_on)
+    async with laptop_in(tmp_path) as laptop:
+        laptop.life.box.clock = now
+        settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})
+        settings = replace(settings, user=build_user_auth("x", {}), crews=None, local_queues=())
+        async with run_replica(settings, LONG_TIMEOUTS, clocks) as run:
+            await wait_until_bot_idle(laptop.life, run)
+            skipped_ms += 7 * HOUR
+            await until(get_sleeps_path(settings.data_dir).exists)
+        skipped_ms += 2 * HOUR
+        async with run_replica(settings, LONG_TIMEOUTS, clocks):
+            _, _, notes = await ecos(laptop.terminal, "brief")
+
+    assert "This machine slept for 7 h 0 min, between" in notes
 
 
 @pytest.mark.long
