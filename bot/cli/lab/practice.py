@@ -42,6 +42,7 @@ from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedReposito
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
+from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
@@ -95,7 +96,7 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         elif agent or find_installed_agents(terminal.environment):
             print_safe_text(_COST_WARNING)
         else:
-            raise Misconfigured(_NO_AGENT_ERROR)
+            raise Misconfigured(f"{_NO_AGENT_ERROR}\n{KILO_ADVICE}.")
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones else example["sentence"])
 

@@ -17,6 +17,7 @@ from bot.cli.up.agent import (
 from bot.config.settings import read_settings
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.errors import Outage
+from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.vocabulary import RepoName
 
@@ -35,6 +36,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
         print_safe_text("\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`.")
+        print_safe_text(f"{KILO_ADVICE}.")
         return NO_AGENT
     with open_ledger_view_or_empty(settings) as ledger:
         ledger.state.policy = read_settings(settings, complete=False).policy or ledger.state.policy

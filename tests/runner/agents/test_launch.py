@@ -2,14 +2,16 @@
 
 import os
 from dataclasses import replace
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob, list_secret_values
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer
+from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
 from bot.runner.agents.supervise import ProgramProgress, find_reason_to_stop
+from bot.runner.attempt.reviewing.job import hand_to_reviewer
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 PROFILE = AgentLaunchProfile("coder", ("agent",))
@@ -151,3 +153,23 @@ def test_program_is_stopped_at_its_time_its_money_or_its_silence(progress, max_s
 def test_reviewer_with_a_wrapper_of_its_own_keeps_it():
     author = replace(PROFILE, reviewer="judge", wrapper=("box",))
     assert _resolve_reviewer(author, {"judge": replace(PROFILE, wrapper=("own",))}).wrapper == ("own",)
+
+
+@pytest.mark.parametrize("name", ["claude", "copilot"])
+@pytest.mark.parametrize("sibling_count", [0, 1, 3])
+def test_author_and_reviewer_may_use_their_own_files_and_each_sibling(tmp_path, name, sibling_count):
+    profile = load_profile(name, None, {"HOME": str(tmp_path)})
+    siblings = tuple(Path(f"/srv/lib {number}") for number in range(sibling_count))
+    author = replace(build_job(), profile=profile, siblings=siblings)
+
+    for job in (author, hand_to_reviewer(author, profile)):
+        words = (*job.build_agent_command(), "")
+        folders = [Path(folder) for option, folder in pairwise(words) if option == "--add-dir"]
+        assert folders == [job.agent_files_folder, *siblings]
+
+
+@pytest.mark.parametrize(("program", "is_named"), [("kilo", True), ("kilo.cmd", True), ("make", False)])
+def test_missing_kilo_names_the_command_that_installs_it(tmp_path, program, is_named):
+    with pytest.raises(CannotStart) as refusal:
+        build_job({"PATH": str(tmp_path)}, command=(program,)).resolve_program((program,))
+    assert ("npm install --global @kilocode/cli" in str(refusal.value)) == is_named

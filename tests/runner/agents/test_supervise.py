@@ -68,6 +68,25 @@ async def test_configured_success_exit_code_counts_unless_the_agent_reports_an_e
     assert (await run_agent(job, "", ProgramProgress())).kind == kind
 
 
+COPILOT_FOOTER = "\n\nChanges    +0 -0\nRequests   0 Premium (1s)\nTokens     0\nResume     copilot --resume=1"
+
+
+@pytest.mark.parametrize(
+    ("output", "error", "kind"),
+    [
+        ("text", f"402 You have no quota{COPILOT_FOOTER}", "quota"),
+        ("text", f"402 You have no quota\nretried\nworked\nOut of memory{COPILOT_FOOTER}", "crashed"),
+        ("claude", "You've hit your usage limit", "quota"),
+        ("claude", "Authentication required", "sign-in"),
+        ("gemini", "Retrying after status 429", "crashed"),
+    ],
+)
+async def test_error_of_copilot_or_cursor_is_read_from_the_end_of_standard_error(tmp_path, output, error, kind):
+    command = [*sh("""echo '{"type": "system"}'; echo "$0" >&2; exit 1"""), error]
+    job = build_agent_job(tmp_path, command=command, output=output)
+    assert (await run_agent(job, "", ProgramProgress())).kind == kind
+
+
 async def run_setup(job):
     return await run_commands(job, "the set-up command", job.setup_commands)
 
