@@ -23,6 +23,7 @@ from bot.github.objects import (
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import RestIssue, build_repository_path, has_no_list, parse_answer, require_answer
+from bot.github.watch import report_unreadable
 from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
@@ -186,8 +187,8 @@ def parse_entries(outcome: Outcome, shape: type[T], subject: str, within: str = 
     for entry in parse_shape(body, list[Json], subject):
         try:
             page.append(ListEntry(msgspec.convert(entry, shape), entry))
-        except (msgspec.ValidationError, UnicodeEncodeError):
-            continue
+        except (msgspec.ValidationError, UnicodeEncodeError) as error:
+            report_unreadable(entry, str(error), is_skipped=True)
     return page
 
 

@@ -25,7 +25,8 @@ from bot.github.etags import EtagCache
 from bot.github.evidence.log_download import download_log
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
-from bot.system.network.clients import create_client
+from bot.github.watch import add_watchers
+from bot.system.network.clients import create_transport
 from bot.system.network.failures import describe_connection_error
 
 MAX_RESPONSE_BYTES = 80_000_000
@@ -105,8 +106,8 @@ class HttpGitHub:
     async def __aenter__(self) -> Self:
         # This is shorter than the overall timeout, so that a failed connection is reported as such.
         connect_timeout = min(CONNECT_TIMEOUT_SECONDS, self._timeout / 2)
-        pool = create_client(
-            self._url,
+        pool = httpx.AsyncClient(
+            transport=add_watchers(create_transport(self._url)),
             headers={"User-Agent": self._user_agent, "Accept": "application/vnd.github+json"},
             timeout=httpx.Timeout(self._timeout, connect=connect_timeout, pool=connect_timeout),
         )

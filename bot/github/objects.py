@@ -12,6 +12,7 @@ import msgspec
 
 from bot.errors import Outage
 from bot.frozen import dataclass
+from bot.github.watch import report_unreadable
 from bot.record.comment import MAX_COMMENT_NUMBER
 from bot.record.import_pages import RelationSummary
 from bot.record.policy import RepositoryCandidate
@@ -55,6 +56,7 @@ def parse_shape(body: object, shape: type[T], subject: str) -> T:
     try:
         return msgspec.convert(body, shape)
     except msgspec.ValidationError as error:
+        report_unreadable(body, str(error))
         raise build_unexpected_answer_error(subject, str(error)) from None
     except UnicodeEncodeError:
         raise build_unexpected_answer_error(subject, "a key or a time has a lone surrogate") from None

@@ -134,19 +134,24 @@ class RepositoryCandidate:
     topics: tuple[str, ...] = ()
 
 
+TRIAL_NAMES = "ecos-trial-*"
+"""The names of the repositories that an installation leaves to ``ecos doctor --trial``."""
+
+
 def is_selected(selection: RepositorySelection | None, repository: RepositoryCandidate) -> bool:
     """Return whether ecos serves ``repository``. Scans, surveys, polling and webhooks all use this function.
 
-    A name without wildcards also selects a fork or an archived repository.
+    A name without wildcards also selects a fork, an archived repository, or one that is named for a trial.
     """
+    is_for_trial = matches_pattern(TRIAL_NAMES, repository.name)
     if selection is None:
-        return True
+        return not is_for_trial
     if any(matches_pattern(pattern, repository.name) for pattern in selection.exclude):
         return False
     matching = [pattern for pattern in selection.names if matches_pattern(pattern, repository.name)]
     if any("*" not in pattern and "?" not in pattern for pattern in matching):
         return True
-    if (repository.fork and not selection.forks) or (repository.archived and not selection.archived):
+    if is_for_trial or (repository.fork and not selection.forks) or (repository.archived and not selection.archived):
         return False
     has_topic = any(topic.casefold() in selection.topics for topic in repository.topics)
     return bool(matching) or has_topic or not (selection.names or selection.topics)

@@ -156,10 +156,10 @@ async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfil
 
 
 def open_side_runner(
-    environment: Mapping[str, str], profile: AgentLaunchProfile
+    environment: Mapping[str, str], profile: AgentLaunchProfile, plan: str | None = None
 ) -> AbstractAsyncContextManager[AgentRunner]:
-    """Open a runner that leaves the screen and Ctrl-C to another part of the process."""
-    return _open_runner(environment, _build_default_options(), profile)
+    """Open a runner that leaves the screen and Ctrl-C to another part of the process. ``plan`` limits its work."""
+    return _open_runner(environment, replace(_build_default_options(), plan=plan), profile)
 
 
 def _build_default_options() -> Options:

@@ -1,4 +1,4 @@
-"""The command ``ecos doctor``, which prints one line for each problem and how to fix it. It changes nothing."""
+"""The command ``ecos doctor``, which prints one line for each problem and how to fix it."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -74,9 +74,18 @@ STALLED_AFTER_MS = Duration(15 * 60_000)
 )
 @click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
 @click.option("--quick", is_flag=True, help="Do not run the tests of the default branches.")
+@click.option(
+    "--trial",
+    nargs=2,
+    metavar="OWNER/A OWNER/B",
+    help="Instead, play the tutorial on GitHub, in two new private repositories that you have created.",
+)
+@click.option("--yes", is_flag=True, help="Start the trial without asking.")
 @json_option()
 @click.pass_obj
-def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick: bool) -> int:
+def doctor_command(
+    terminal: Terminal, file: str | None, *, everything: bool, quick: bool, trial: tuple[str, str] | None, yes: bool
+) -> int:
     """Check the settings, the ledger, the disk, the running bot, the App on GitHub, ecosystem.yml and the model.
 
     Each problem gets a line that begins with `wrong` or `warn`, and says how to fix it. Lines with `skip` name what
@@ -87,7 +96,18 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool, quick
     On a runner's machine, with ECOS_URL and ECOS_TOKEN, it checks that machine and what the bot has for runners.
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
+
+    Only --trial writes on GitHub. It asks first, uses a scripted agent and a data folder of its own, and lists each
+    step as passed or failed. After a failure, it saves a file for a bug report in the current folder.
     """
+    if trial and (file or everything or quick):
+        raise click.UsageError("--trial makes no other check: leave out --group, --all and --quick.")
+    if trial:
+        from bot.cli.trial.command import run_trial  # noqa: PLC0415 it imports the whole bot
+
+        return run_trial(terminal, trial, yes=yes)
+    if yes:
+        raise click.UsageError("--yes needs --trial.")
     terminal.choose_data_folder("doctor")
     environment = terminal.environment
     settings_fault = None

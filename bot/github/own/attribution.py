@@ -8,9 +8,10 @@ import json
 from datetime import datetime
 from typing import Any, TypeVar
 
-from bot.errors import Outage
+import msgspec
+
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import GitHubAccount, GitHubShape, Id, parse_shape, to_instant
+from bot.github.objects import GitHubAccount, GitHubShape, Id, to_instant
 from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
 from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
@@ -319,8 +320,8 @@ def find_item_ref(json_object: object) -> IssueRef | None:
 
 def _try_parse(json_object: object, shape: type[T]) -> T | None:
     try:
-        return parse_shape(json_object, shape, "an author")
-    except Outage:
+        return msgspec.convert(json_object, shape)
+    except (msgspec.ValidationError, UnicodeEncodeError):
         return None
 
 

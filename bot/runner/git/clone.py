@@ -56,6 +56,16 @@ _NETWORK_SETTINGS = {
 }
 
 
+def add_credentials(git: Git, remote: RemoteRepository, token: str) -> Git:
+    """Return ``git`` with the token and the settings for talking to ``remote``."""
+    credentials = base64.b64encode(f"x-access-token:{token}".encode()).decode()
+    url = remote.clone_url
+    header = {f"http.{url}.extraHeader": f"Authorization: Basic {credentials}"}
+    # The longest `insteadOf` rule wins. The user's own may lead to SSH, which would wait for a passphrase.
+    no_rewriting = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
+    return git.with_settings(_NETWORK_SETTINGS | header | no_rewriting)
+
+
 def is_passing_git_failure(failure: GitFailed) -> bool:
     """Return whether git failed because of an error of the server or a broken connection."""
     return _PASSING_FAILURE_PATTERN.search(failure.errors) is not None
@@ -109,13 +119,7 @@ class BareClone:
         return git.in_folder(self.folder, GIT_DIR=str(self.path)).with_settings(_CLONE_SETTINGS)
 
     def _bind_with_credentials(self, git: Git, remote: RemoteRepository) -> Git:
-        """Return ``git`` bound to this clone, with the token and the settings for talking to ``remote``."""
-        credentials = base64.b64encode(f"x-access-token:{self._get_token()}".encode()).decode()
-        url = remote.clone_url
-        header = {f"http.{url}.extraHeader": f"Authorization: Basic {credentials}"}
-        # The longest `insteadOf` rule wins. The user's own may lead to SSH, which would wait for a passphrase.
-        no_rewriting = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
-        return self._bind_to_clone(git).with_settings(_NETWORK_SETTINGS | header | no_rewriting)
+        return add_credentials(self._bind_to_clone(git), remote, self._get_token())
 
     async def _read_remote(self, git: Git, remote: RemoteRepository, *arguments: str) -> str:
         """Run a command that only reads from GitHub, and repeat it after an error that may pass."""

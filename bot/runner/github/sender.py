@@ -24,6 +24,7 @@ from bot.github.etags import EtagCache
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
+from bot.github.watch import add_watchers
 from bot.system.network.clients import create_transport
 from bot.system.network.failures import describe_connection_error
 
@@ -82,7 +83,7 @@ class RunnerGitHub:
         self._githubkit = GitHubCore(
             base_url=api_url,
             user_agent="ecos",
-            async_transport=create_transport(self._url),
+            async_transport=add_watchers(create_transport(self._url)),
             async_event_hooks={"request": [self._authorize], "response": [_repair_rate_limit_headers]},
             http_cache=False,
             throttler=self._throttler,
