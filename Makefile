@@ -51,7 +51,7 @@ test-slow: setup ## the slow tests, which must also pass before a change lands
 	@MAKEFLAGS= $(PYTEST) --tier slow
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) $(WINDOWS) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
+	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 include make/environments.mk make/tools.mk make/tests.mk

@@ -1,6 +1,6 @@
 # The tests and measurements that make test and make test-slow leave out. CONTRIBUTING.md says when to run which.
 
-.PHONY: test-long test-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
+.PHONY: test-long test-windows types-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
 .PHONY: links matching related references fuzz reach
 
 # The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
@@ -37,18 +37,20 @@ long-%:
 	@echo '· $*'
 	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) --slice $(call SLICE,$*) $(or $(call PATHS,$*),$(REST))
 
-long-windows-1: test-windows ;
+long-windows-1: types-windows $(if $(WINDOWS),test-windows) ;
 long-action-1: test-action ;
 
-# The tests run under Wine too, as the workflow runs them on Windows. Wine needs pipes for input and output.
-WINE = true | env -u PYTHONPATH $(WINDOWS)/wine $(WINDOWS)/venv/Scripts/python.exe
-
+# Wine needs pipes for input and output, and its services keep them open until it is stopped. Its drive Z: is this machine.
 test-windows: SHELL := bash -o pipefail
-test-windows: setup $(WINDOWS)/.locked ## the installed wheel with Python for Windows (needs Wine, MinGW, and micromamba or conda)
+test-windows: ## tests/systems under the Wine in WINDOWS=FOLDER; ONLY=tutorial for some of them
+	@[ -x "$(WINDOWS)/wine" ] && [ -x "$(WINDOWS)/stop" ] || { \
+	  echo 'make test-windows needs WINDOWS=FOLDER, with the programs wine and stop: see CONTRIBUTING.md#windows-and-macos' >&2; exit 1; }
+	@true | (trap '"$(WINDOWS)/stop"' EXIT; \
+	  env -u PYTHONPATH $${SSL_CERT_FILE:+"SSL_CERT_FILE=Z:$$SSL_CERT_FILE"} \
+	  "$(WINDOWS)/wine" python tests/systems/run.py -q -k "$(ONLY)") 2>&1 | cat
+
+types-windows: $(VENV)/.installed ## check the types as on Windows
 	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot
-	@$(BIN)/python -m pip wheel --quiet --no-build-isolation --no-deps --no-index --wheel-dir $(WINDOWS) .
-	@$(WINE) -m pip install --quiet --no-deps --no-index --no-compile --force-reinstall --find-links $(WINDOWS) ecos 2>&1 | cat
-	@(trap '$(WINDOWS)/wine wineboot --kill' EXIT; $(WINE) -m pytest -q --confcutdir tests/systems tests/systems) 2>&1 | cat
 
 test-faults: setup ## groups of processes under kills, freezes, bad disks and cut links; SEED=2 for other faults
 	@$(MAKE) --silent etcd || true

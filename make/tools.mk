@@ -9,7 +9,6 @@ PEERS := .peers
 CLIENTS := .clients
 REDIS := .redis
 FUZZ := .fuzz
-WINDOWS := .windows
 AGENTS := $(CLIENTS)/agents
 ACT := $(CLIENTS)/act
 CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
@@ -167,10 +166,6 @@ $(CONFORMANCE)/%.json.gz: $(VERSIONS)
 	@set -e; tarball=$$(cd $(CONFORMANCE) && npm pack --silent $(firstword $(PACKAGE))); \
 	tar -xzOf "$(CONFORMANCE)/$$tarball" package/$(lastword $(PACKAGE)) > $@.part; \
 	rm "$(CONFORMANCE)/$$tarball"; gzip -9 -n < $@.part > $@; rm $@.part
-
-$(WINDOWS)/.locked: requirements/dev.txt requirements/crew.txt tests/systems/wine.sh | $(UV)
-	@tests/systems/wine.sh $(WINDOWS) "$(CONDA)" $(UV)
-	@touch $@
 
 $(FUZZ)/atheris/.installed: | $(BIN)/python
 	@$(BIN)/python -m pip install --quiet --upgrade --target $(@D) atheris==3.0.0

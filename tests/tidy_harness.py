@@ -15,7 +15,6 @@ GENERATED_OR_FOREIGN = {
     ".redis",
     ".etcd",
     ".fuzz",
-    ".windows",
     ".hypothesis",
     "node_modules",
     "__pycache__",

@@ -37,10 +37,10 @@ jobs:
           REDIS_SERVER: redis-server
           ETCD: etcd
 
-  # What a user of one machine does, with the installed package. `make test-windows` runs the same under Wine.
+  # What a user of one machine does, installed as the README says. `make test-windows` runs the same under Wine.
   systems:
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -52,9 +52,11 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
-      - run: "python -m pip install --no-deps --require-hashes --only-binary :all: -r requirements/dev.txt -r requirements/crew.txt"
-      - run: python -m pip install --no-deps --no-build-isolation --no-index .
-      - run: python -m pytest --confcutdir tests/systems tests/systems
+      # The runners come with git, Node and npm. The lock has the version of uv.
+      - run: python -m pip install "$(grep -o '^uv==[0-9.]*' requirements/crew.txt)"
+        shell: bash
+      - run: python tests/systems/run.py
+      - run: python tests/systems/run.py --package '.[crew]' -k crewai
 
   # Built and started as docs/reference/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:

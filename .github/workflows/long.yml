@@ -37,10 +37,6 @@ jobs:
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
       - run: |
-          sudo apt-get install --yes --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
-          echo "$CONDA/condabin" >> "$GITHUB_PATH"
-        if: matrix.part == 'windows-1'
-      - run: |
           sudo apt-get install --yes --no-install-recommends bubblewrap
           sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
           echo "$CONDA/condabin" >> "$GITHUB_PATH"

@@ -1,6 +1,7 @@
 """Fixtures that run the installed ``ecos`` program as a user would.
 
-The tests in this folder need nothing from the other test folders, and run on every operating system.
+The tests in this folder run on every operating system. ``run.py`` gives them no fixtures of other folders, and no
+packages but pytest and those of ecos.
 """
 
 import os
@@ -22,6 +23,8 @@ import pytest
 
 Result = TypeVar("Result")
 SCRIPTS_FOLDER = Path(sysconfig.get_path("scripts"))
+DEADLINE_SECONDS = 600
+"""How long one command or wait may take. It is below pytest's limit for a test, so that a failure shows the output."""
 _EXCLUDED_VARIABLE_PREFIXES = ("ECOS_", "GH_", "GITHUB_", "XDG_", "PYTHONUTF8", "PYTHONIOENCODING")
 _LOG_NUMBERS = count()
 
@@ -59,8 +62,10 @@ class Running:
 
     def until(self, condition: Callable[[], Result | None]) -> Result:
         """Poll ``condition`` until it returns a true value, and return that value. Fail if the process ends first."""
+        deadline = time.monotonic() + DEADLINE_SECONDS
         while not (value := condition()):
             assert self.process.poll() is None, self.output
+            assert time.monotonic() < deadline, self.output
             time.sleep(0.2)
         return value
 
@@ -74,7 +79,7 @@ class Running:
     def stop(self) -> int:
         """Send Ctrl-C to the process, wait until it ends, and return its exit code."""
         press_ctrl_c(self.process.pid)
-        return self.process.wait()
+        return self.process.wait(DEADLINE_SECONDS)
 
     def kill(self) -> None:
         self.process.kill()
@@ -104,7 +109,8 @@ class User:
         Return its standard output, or its standard error if ``code`` is not 0.
         """
         process = self.popen(*words, name=name, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        output, errors = (stream.decode().replace("\r\n", "\n") for stream in process.communicate())
+        streams = process.communicate(timeout=DEADLINE_SECONDS)
+        output, errors = (stream.decode().replace("\r\n", "\n") for stream in streams)
         assert process.returncode == code, output + errors
         return errors if code else output
 
@@ -113,7 +119,9 @@ class User:
         log = self.folder.parent / f"{words[0]}-{next(_LOG_NUMBERS)}.log"
         with log.open("wb") as file:
             process = self.popen(*words, stdout=file, stderr=file, creationflags=OWN_CONSOLE)
-        return Running(process, log)
+        running = Running(process, log)
+        self.stack.callback(lambda: print(running.output))
+        return running
 
 
 @pytest.fixture
@@ -123,8 +131,8 @@ def user(tmp_path: Path) -> Iterator[User]:
     folder.mkdir()
     inherited = {name: text for name, text in os.environ.items() if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)}
     inherited["WAKEPY_FAKE_SUCCESS"] = "yes"
-    home_variable = "LOCALAPPDATA" if sys.platform == "win32" else "HOME"
-    user = User(folder, inherited | {home_variable: str(tmp_path / "home")})
+    home_variables = ("APPDATA", "LOCALAPPDATA") if sys.platform == "win32" else ("HOME",)
+    user = User(folder, inherited | dict.fromkeys(home_variables, str(tmp_path / "home")))
     with user.stack:
         yield user
 

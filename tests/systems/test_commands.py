@@ -1,10 +1,12 @@
 """End-to-end tests of the installed command-line programs, as a user runs them on one machine."""
 
+import asyncio
 import json
 import re
-import shutil
+import shlex
 import subprocess
 import sys
+from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +16,7 @@ import pytest
 from bot.config.crews import find_crew_python
 from tests.crews.provider import Provider
 from tests.data_folders import require_outside_data
+from tests.end_to_end.up.tutorial_reader import follow_tutorial
 from tests.recorded_github import serve_recording
 from tests.systems.conftest import GitHub, Running, User, find_free_port, start_sandbox
 
@@ -208,13 +211,16 @@ def test_status_command_finds_running_demo_until_demo_is_stopped(user: User) -> 
 
 
 @pytest.mark.long
-@pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
-def test_sandbox_with_up_splits_a_sentence_and_leaves_no_installation(user: User) -> None:
-    practice = user.start("sandbox", "--up", "--port", "0")
-    practice.wait_for_word_after("Dashboard:")
+def test_tutorial_reaches_its_merge_and_leaves_no_installation(user: User) -> None:
+    @asynccontextmanager
+    async def start_command(line, _shown):
+        practice = user.start(*shlex.split(line.removeprefix("ecos ")))
+        yield practice
+        assert practice.stop() == 0
+        assert "Traceback" not in practice.output
 
-    assert "Store harvests" in user.run("split", "Keep a harvest diary in core and app", "--yes")
-    assert practice.stop() == 0
+    asyncio.run(follow_tutorial(start_command))
+
     assert "has no data" in user.run("status", code=2)
 
 

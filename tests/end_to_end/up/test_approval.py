@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import AGENT, open_dashboard, read_page
-from tests.end_to_end.up.tutorial_reader import run_to_its_end
+from tests.end_to_end.up.terminal_harness import run_to_its_end
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 KEY = "sk-0123456789abcdefghij"

@@ -1,18 +1,12 @@
 """The tutorial and the guides that continue it lead to a merge, and show what ecos really says."""
 
 import os
+from functools import partial
 
 import pytest
 
-from tests.end_to_end.process import ROOT
-from tests.end_to_end.up.tutorial_reader import follow_page, matches_output
-
-
-def read_sections(name, first, end):
-    """Return a page of the manual from the heading ``first`` up to the heading ``end``, with any free port."""
-    page = (ROOT / "docs" / name).read_text("utf-8")
-    sections = page[page.index(f"## {first}") : page.index(f"## {end}")]
-    return sections.replace("$ ecos sandbox --up", "$ ecos sandbox --up --port 0")
+from tests.end_to_end.up.terminal_harness import run_to_its_end, start_command
+from tests.end_to_end.up.tutorial_reader import follow_page, follow_tutorial, matches_output, read_sections
 
 
 @pytest.fixture
@@ -25,10 +19,7 @@ def newcomer(laptop):
 
 @pytest.mark.anyio
 async def test_tutorial_leads_from_a_sentence_to_its_merge_with_one_terminal(newcomer):
-    tutorial = read_sections("plan-to-merge.md", "1.", "With your own repositories")
-
-    assert tutorial.count("\n$ ") == 1
-    await follow_page(newcomer, tutorial)
+    await follow_tutorial(partial(start_command, newcomer))
 
 
 @pytest.mark.long
@@ -41,7 +32,7 @@ async def test_guides_lead_through_review_and_moved_pin_on_the_terminal(newcomer
         read_sections("dependent-repositories.md", "Merge", "With your own repositories"),
     )
 
-    await follow_page(newcomer, "".join(parts))
+    await follow_page("".join(parts), partial(start_command, newcomer), partial(run_to_its_end, newcomer))
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,42 @@
+"""Installs ecos as the README says, but into a temporary folder, and runs the tests of this folder with it.
+
+    python tests/systems/run.py [--package '.[crew]'] [OPTIONS OF PYTEST]
+
+It needs git, uv and npm on the PATH.
+"""
+
+import argparse
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def run_or_exit(*command: str | Path, **variables: str) -> None:
+    if code := subprocess.call(command, cwd=ROOT, env=os.environ | variables):
+        sys.exit(code)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
+    parser.add_argument("--package", default=".")
+    options, pytest_options = parser.parse_known_args()
+    if missing := [name for name in ("git", "uv", "npm") if not shutil.which(name)]:
+        sys.exit(f"These tests need {' and '.join(missing)} on the PATH.")
+
+    with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+        places = {"UV_TOOL_DIR": str(Path(folder, "tools")), "UV_TOOL_BIN_DIR": str(Path(folder, "bin"))}
+        run_or_exit("uv", "tool", "install", "--quiet", "--python", "3.13", options.package, **places)
+        python = Path(folder, "tools/ecos", "Scripts/python.exe" if os.name == "nt" else "bin/python")
+        run_or_exit("uv", "pip", "install", "--quiet", "--python", python, "-c", "requirements/dev.txt", "pytest-xdist")
+        # A test that hangs ends its process after faulthandler_timeout. With -n, the others go on in a new one.
+        folder_options = ("--confcutdir", "tests/systems", "tests/systems")
+        run_or_exit(python, "-m", "pytest", "-n", "2", *folder_options, *pytest_options)
+
+
+if __name__ == "__main__":
+    main()
