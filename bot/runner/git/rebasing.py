@@ -75,15 +75,17 @@ async def _make_start_commit(
 async def apply_and_commit(tree: WorkingTree, head: str, *command: str) -> tuple[str, dict[str, FileConflict]]:
     """Run a merge or a cherry-pick on ``head``, and commit the result even if it has conflicts.
 
-    Return the new commit and its conflicts by path.
+    ``command`` ends with the commit to apply. Return the new commit and its conflicts by path.
     """
     unmerged: UnmergedEntries = {}
     is_merge = command[0] == "merge"
+    await tree.names.make_way_for(command[-1])
     try:
         await tree.git(*command)
     except GitFailed:
         if not (unmerged := await read_unmerged_entries(tree)):
             raise
+    await tree.names.check_can_show(unmerged)
     await clear_unmerged_entries(tree, unmerged)
     files = [path for path, entries in unmerged.items() if not entries[-1].startswith(SUBMODULE_MODE)]
     message = "Merge the base" if is_merge else "Unpublished work"

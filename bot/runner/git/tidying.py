@@ -5,10 +5,13 @@ from collections.abc import Mapping, Sequence
 from bot.record.proof import UnpublishedReason
 from bot.runner.git.check import PathProblem
 from bot.runner.git.diff import SUBMODULE_MODE, FileChange, read_blob_contents, read_diff
+from bot.runner.git.disk_limits.modes import find_moved_files
+from bot.runner.git.index import restore_files, write_index
 from bot.runner.git.litter import find_litter, has_same_settings, is_agent_settings_file, is_agent_state_file
 from bot.runner.git.program import split_nul_separated
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.tree import WorkingTree
+from bot.runner.git.tree_entries import TreeEntry
 
 _LINE_END_SETTINGS = (".gitattributes", ".editorconfig")
 
@@ -34,11 +37,14 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
     state_edits = [change.path for change in edited if is_agent_state_file(change.path)]
     pointless_edits = [*line_end_edits, *state_edits, *await _find_rewritten_settings(tree, edited)]
     record.unpublished.note_undone(line_end_edits, UnpublishedReason.LINE_ENDS)
+    record.unpublished.note_undone(tree.ambiguous_paths, UnpublishedReason.AMBIGUOUS)
     record.unpublished.note_undone(state_edits, UnpublishedReason.BY_PRODUCT)
     # Git converts line ends only if the index has none with CR, which the agent's own git may have put there.
     handled_paths = {*litter, *ignored, *pointless_edits, *tree.uncommittable_paths}
     paths_to_restage: list[str] = []
     if tree.has_agent_committed and tree.converts_line_ends:
+        handled_paths |= await find_moved_files(tree.git, start)  # They keep the line ends of their source.
+        handled_paths |= await tree.names.find_hidden_twins()
         paths_to_restage = [
             change.path for change in changes if change.new_mode == "100644" and change.path not in handled_paths
         ]
@@ -47,10 +53,12 @@ async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -
     ]
     if not changes_to_reset:
         return commit
-    entries = "".join(f"{change.old_mode} {change.old_id}\t{change.path}\0" for change in changes_to_reset)
-    await tree.git("update-index", "-z", "--index-info", stdin=entries)
-    if pointless_edits:
-        await tree.git("checkout-index", "-f", "-u", "-z", "--stdin", stdin="\0".join(pointless_edits))
+    entries = {change.path: TreeEntry(change.old_mode, change.old_id) for change in changes_to_reset}
+    for path in paths_to_restage:
+        if not diff[path].is_new and diff[path].old_mode != SUBMODULE_MODE:  # The disk may not have the new mode.
+            entries[path] = TreeEntry(diff[path].new_mode, diff[path].old_id)
+    await write_index(tree.git, entries)
+    await restore_files(tree.git, {path: entries[path] for path in pointless_edits})
     tree.ignore_paths(litter.values(), is_litter=True)
     tree.uncommittable_paths |= dict.fromkeys(nested, PathProblem.NESTED)
     return await tree.commit_index("Leave out what is no work", commit, paths_to_restage)

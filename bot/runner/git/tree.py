@@ -13,7 +13,11 @@ from pathlib import Path
 
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
-from bot.runner.git.diff import SUBMODULE_MODE
+from bot.runner.git.diff import SUBMODULE_MODE, read_diff
+from bot.runner.git.disk_limits.limits import DiskLimits
+from bot.runner.git.disk_limits.modes import stage_with_modes
+from bot.runner.git.disk_limits.names import DiskNames
+from bot.runner.git.index import read_index, stage_files
 from bot.runner.git.litter import find_litter
 from bot.runner.git.pointers import find_lfs_contents, find_missing_submodules
 from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, format_settings, split_nul_separated
@@ -69,6 +73,9 @@ class WorkingTree:
         self.rules = rules
         self.uncommittable_paths: dict[str, PathProblem] = {}
         """The paths that :meth:`commit_files` could not commit, each with the reason."""
+        self.ambiguous_paths: list[str] = []
+        """The paths whose change :meth:`commit_files` has undone, since the disk does not show what was meant."""
+        self._limits = DiskLimits()
         self.has_agent_committed = False
         """Whether :meth:`commit_files` found HEAD at another commit than the runner had left it."""
         self.converts_line_ends = False
@@ -83,6 +90,10 @@ class WorkingTree:
             GIT_CONFIG_NOSYSTEM="1",
             GIT_NO_REPLACE_OBJECTS="1",
         )
+
+    @property
+    def names(self) -> DiskNames:
+        return DiskNames(self._path, self.git, self._limits)
 
     def sanitize_git_folder(self, clone: Path, url: str, user_settings: Mapping[str, str]) -> None:
         """Create ``.git``, or clean an existing one, and write the runner's configuration into it.
@@ -104,7 +115,9 @@ class WorkingTree:
             remove_tree(self._git_folder / name)
         (self._git_folder / "refs").mkdir(exist_ok=True)
         # The clone's configuration says what this file system can do.
-        config = (clone / "config").read_text("utf-8") + format_settings({**user_settings, **_TREE_SETTINGS})
+        config = (clone / "config").read_text("utf-8")
+        self._limits = DiskLimits.from_git_config(config)
+        config += format_settings({**user_settings, **_TREE_SETTINGS})
         # The address of a submodule may be relative to that of the branch's remote.
         remote = {"remote.github.url": url, "remote.github.pushurl": NULL_DEVICE}
         config += format_settings({**remote, f"branch.{self._branch}.remote": "github"})
@@ -179,6 +192,7 @@ class WorkingTree:
         if clean:
             # Git for Windows fails on a file called `nul`. It is litter, so it is never committed.
             await self.git("clean", "-fdq", "--exclude=[Nn][Uu][Ll]")
+        await self.names.align_disk()
 
     def move_branch_to(self, commit: str) -> None:
         """Move the branch to ``commit`` without touching the files, which must already match that commit."""
@@ -196,8 +210,8 @@ class WorkingTree:
         parent, parent_tree = await self._resolve_first_revision("HEAD", abandoned_tip, last_known_commit)
         if not (self._git_folder / "index").exists():
             await self.git("read-tree", parent)
-        await self._stage_files(await self._list_changed_files())
         self.has_agent_committed = parent != last_known_commit
+        await self._stage_work(last_known_commit, parent)
         original_commit = start or last_known_commit
         merge_base = original_commit
         if self.has_agent_committed:
@@ -215,6 +229,25 @@ class WorkingTree:
             # The agent has reset the branch. That must not undo what GitHub has.
             commit = await self._merge_back(commit, start)
         return commit
+
+    async def _stage_work(self, last_known_commit: str, head: str) -> None:
+        """Stage all changes, also those that git does not see or would spoil on this disk."""
+        if self._limits == DiskLimits() and not self.converts_line_ends:
+            await stage_files(self.git, await self._list_changed_files())
+            return
+        rewound = await self._find_rewound_paths(last_known_commit, head) if self.has_agent_committed else set()
+        await self.names.stage_renames(last_known_commit, rewound)
+        files, twins = await self.names.stage_twins(last_known_commit, await self._list_changed_files())
+        exempt = {*rewound, *self.uncommittable_paths}
+        links = await stage_with_modes(self.git, files, last_known_commit, self._limits, exempt=exempt)
+        self.ambiguous_paths = [*twins, *links]
+        await self.names.align_disk()
+
+    async def _find_rewound_paths(self, last_known_commit: str, head: str) -> set[str]:
+        """Find the paths that ``last_known_commit`` lacks, and that a reset of the branch has brought back."""
+        fork = (await self.git("merge-base", head, last_known_commit, ok=(0, 1))).strip()
+        diff = await read_diff(self.git, last_known_commit, fork or last_known_commit)
+        return {path for path, change in diff.items() if change.is_new}
 
     def read_reflog(self) -> str:
         """Read git's log of the moves of HEAD."""
@@ -243,7 +276,8 @@ class WorkingTree:
 
     async def commit_index(self, message: str, head: str, files: Iterable[str]) -> str:
         """Commit the index on top of ``head``, with ``files`` as they are on the disk."""
-        await self._stage_files(files)
+        await stage_files(self.git, files)
+        await self.names.align_disk()
         return await self._write_commit(message, *await self._resolve_first_revision(head))
 
     async def hash_file(self, path: str) -> str:
@@ -274,10 +308,6 @@ class WorkingTree:
         unchanged_paths = {*lfs_files, *await find_missing_submodules(self.git, self._path, files)}
         return [path for path in files if path not in unchanged_paths]
 
-    async def _stage_files(self, files: Iterable[str]) -> None:
-        if path_list := "".join(f"{path}\0" for path in files):
-            await self.git("update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=path_list)
-
     async def _write_commit(self, message: str, parent: str, parent_tree: str) -> str:
         """Commit the index unless nothing changed, and end any merge or similar operation that is under way."""
         tree = (await self.git("write-tree")).strip()
@@ -298,8 +328,12 @@ class WorkingTree:
 
         Conflict markers stay in the files, so that the check before publishing finds them.
         """
+        await self.names.make_way_for(other)
         await self.git("merge", "--quiet", "--no-ff", "--no-commit", other, ok=(0, 1))
-        return await self.commit_index("Bring back earlier commits", head, await self._list_changed_files())
+        unmerged = {*split_nul_separated(await self.git("ls-files", "-z"))}.difference(await read_index(self.git))
+        conflicts = [path for path in await self._list_changed_files() if path in unmerged]
+        await self.names.check_can_show(conflicts)
+        return await self.commit_index("Bring back earlier commits", head, conflicts)
 
     async def _resolve_first_revision(self, *revisions: str) -> tuple[str, str]:
         """Return the commit id and the tree id of the first of ``revisions`` that exists."""
@@ -363,5 +397,4 @@ class WorkingTree:
 
 async def _read_submodule_entries(git: Git) -> dict[str, str]:
     """Return the commit of each submodule in git's index, by its path."""
-    rows = (row.partition("\t") for row in split_nul_separated(await git("ls-files", "-z", "--stage")))
-    return {path: entry.split(" ")[1] for entry, _, path in rows if entry.startswith(SUBMODULE_MODE)}
+    return {path: entry.object_id for path, entry in (await read_index(git)).items() if entry.mode == SUBMODULE_MODE}

@@ -32,6 +32,7 @@ async def _merge_in_checkout(workspaces: WorkspaceStore, base: BaseCommit, commi
         # With a fixed time, the same merge has the same id, and what was built or tested with it still counts.
         time = (await tree.git("log", "-1", "--format=%cI", head)).strip()
         git = tree.git.in_folder(checkout.folder.tree, GIT_AUTHOR_DATE=time, GIT_COMMITTER_DATE=time)
+        await tree.names.make_way_for(head)
         try:
             await git("merge", "--quiet", "--no-ff", "-m", f"Merge {head}", head)
         except GitFailed:

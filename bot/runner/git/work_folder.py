@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.git.clone import BareClone
+from bot.runner.git.disk_limits.limits import DiskLimits
+from bot.runner.git.disk_limits.names import DiskNames
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
@@ -130,9 +132,8 @@ class WorkFolder:
             index = self._get_index_path(copy)
             if not (_is_real_folder(self.path / copy.name) and index.exists()):
                 continue
-            output = await self._bind_git(git, copy)("ls-files", "-z", "--modified", "--others", "--exclude-standard")
             built = _load_saved_file_stamps(index.with_suffix(".built")) or {}
-            paths = set(split_nul_separated(output)) - built.keys()
+            paths = await self._bind_names(git, copy).list_edits() - built.keys()
             edits += [f"../{copy.name}/{path}" for path in sorted(paths - find_litter(paths).keys())]
         return edits
 
@@ -155,6 +156,7 @@ class WorkFolder:
         for copy in copies:
             await self._restore_tracked_files(git, copy)
             has_built_files &= await self._remove_untracked(git, copy)
+            await self._bind_names(git, copy).align_disk()
         return has_built_files
 
     async def record_built_files(self, git: Git) -> None:
@@ -164,6 +166,7 @@ class WorkFolder:
         """
         for copy in self._synced_copies:
             await self._restore_tracked_files(git, copy)
+            await self._bind_names(git, copy).align_disk()
             stamps = await self._stamp_untracked(git, copy)
             self._get_index_path(copy).with_suffix(".built").write_text(json.dumps(stamps), "ascii")
 
@@ -182,6 +185,10 @@ class WorkFolder:
             GIT_CONFIG_GLOBAL=NULL_DEVICE,
             GIT_CONFIG_NOSYSTEM="1",
         )
+
+    def _bind_names(self, git: Git, copy: Copy) -> DiskNames:
+        limits = DiskLimits.from_git_config((copy.clone.path / "config").read_text("utf-8"))
+        return DiskNames(self.path / copy.name, self._bind_git(git, copy), limits)
 
     async def _restore_tracked_files(self, git: Git, copy: Copy) -> None:
         """Reset the tracked files of ``copy`` to its commit, writing only those that differ."""

@@ -530,8 +530,8 @@ class Workspace:
             self._save_record(busy=True)
             tree = await self._open_tree(git)
             await tree.check_out(earlier.commit, clean=False)
-            # The second -f removes nested repositories.
-            await tree.git("clean", "-ffdq", "--exclude=[Nn][Uu][Ll]")
+            await tree.git("clean", "-ffdq", "--exclude=[Nn][Uu][Ll]")  # The second -f removes nested repositories.
+            await tree.names.align_disk()
             restored = replace(earlier, set_up=False, installed=self._record.installed)
             restored.unpublished = self._record.unpublished
             restored.unpublished.note_undone(await self._list_edits_since(earlier), UnpublishedReason.MEND_TAKEN_BACK)

@@ -23,6 +23,10 @@ _REMEDIES = {
     UnpublishedReason.HIDDEN: "Take the flag off a hidden file with `git update-index` if its change is meant.",
     UnpublishedReason.AGENT_SETTINGS: "To publish a coding agent's new settings, name their path in your summary.",
     UnpublishedReason.LINE_ENDS: "To change line ends, say so in your summary. For CRLF, use `.gitattributes`.",
+    UnpublishedReason.AMBIGUOUS: (
+        "Names that differ only in case are one file here: `git rm --cached NAME` deletes only that name. "
+        "A symbolic link is a file with a path in it: edit the file at that path."
+    ),
     UnpublishedReason.OTHER_REPOSITORY: "Do the work without changing other repositories. If that cannot be done, ask.",
 }
 
