@@ -91,7 +91,7 @@ class User:
     """A user at a terminal, who runs the installed programs in ``folder`` with the variables ``environment``."""
 
     folder: Path
-    environment: dict[str, str]
+    environment: dict[str, str] = field(repr=False)
     stack: ExitStack = field(default_factory=ExitStack)
 
     def popen(self, *words: str, name: str = "ecos", **options: Any) -> "subprocess.Popen[bytes]":
