@@ -48,7 +48,7 @@ def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
         return {"changed": [], "removed": [], "left_out": []}
     data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index('{\n "plan"'))
     title = data["plan"]["title"]
-    repositories = sorted(path.name for path in Path().glob("[!.]*") if path.is_dir() and path.name != "ecos-input")
+    repositories = sorted(checkout["repository"].rpartition("/")[2] for checkout in data["checkouts"])
     issues: list[dict[str, object]]
     if example["keyword"] in title.lower() and example["files"].keys() <= set(repositories):
         issues = [
