@@ -109,7 +109,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'api#12'", "'web#8' --yes", "'api#12' --cancel"),
         ),
         Entry("why", "Explain where an item's links come from", "plans", ("'web#7'",)),
-        Entry("doctor", "Check the set-up, and say what to fix", "checkup", ("", "--all")),
+        Entry("doctor", "Check the set-up, and say what to fix", "doctor.command", ("", "--all")),
     ),
     "Plans and links": (
         Entry(

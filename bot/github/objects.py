@@ -62,6 +62,14 @@ def parse_shape(body: object, shape: type[T], subject: str) -> T:
         raise build_unexpected_answer_error(subject, "a key or a time has a lone surrogate") from None
 
 
+def try_parse_shape(body: object, shape: type[T]) -> T | None:
+    """Convert ``body`` to ``shape``, or return None if it has another one, which is no fault."""
+    try:
+        return msgspec.convert(body, shape)
+    except (msgspec.ValidationError, UnicodeEncodeError):
+        return None
+
+
 def build_unexpected_answer_error(subject: str, flaw: str) -> Outage:
     return Outage(f"GitHub answered something unexpected for {subject}: {flaw}")
 

@@ -2,16 +2,16 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Protocol
+from typing import Any, Protocol
 
-if TYPE_CHECKING:
-    from httpx import AsyncBaseTransport
+Transport = Any
+"""An ``AsyncBaseTransport`` of httpx, which the readers of answers may not import."""
 
 
 class GitHubWatcher(Protocol):
     """Sees the requests of the bot and the runner, and the answers that they cannot read."""
 
-    def wrap_transport(self, transport: "AsyncBaseTransport") -> "AsyncBaseTransport": ...
+    def wrap_transport(self, transport: Transport) -> Transport: ...
 
     def note_unreadable(self, body: object, flaw: str, *, is_skipped: bool) -> None: ...
 
@@ -29,7 +29,7 @@ def watch_github(watcher: GitHubWatcher) -> Iterator[None]:
         _watchers.remove(watcher)
 
 
-def add_watchers(transport: "AsyncBaseTransport") -> "AsyncBaseTransport":
+def add_watchers(transport: Transport) -> Transport:
     for watcher in _watchers:
         transport = watcher.wrap_transport(transport)
     return transport

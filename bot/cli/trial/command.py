@@ -3,6 +3,7 @@
 import asyncio
 import re
 import sys
+import traceback
 from collections.abc import Sequence
 from contextlib import AsyncExitStack, redirect_stderr, redirect_stdout, suppress
 from dataclasses import asdict
@@ -17,6 +18,7 @@ from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal, require_confirmation
 from bot.cli.trial.preparation import Preparation, drop_own_settings
 from bot.cli.trial.report import save_report
+from bot.cli.trial.repository import RepositoryRefused
 from bot.cli.trial.steps import StepRunner
 from bot.cli.trial.traffic import Traffic
 from bot.cli.trial.tutorial import Tutorial
@@ -70,6 +72,10 @@ def run_trial(terminal: Terminal, words: Sequence[str], *, yes: bool) -> int:
     except asyncio.CancelledError:
         print_safe_text("The trial is stopped. The same command starts a new one.")
         raise click.Abort from None
+    except Exception:
+        if steps.has_passed:
+            raise
+        traceback.print_exc(file=log)  # A bot that has broken down says why only when it is stopped.
     finally:
         with suppress(OSError):
             remove_tree(folder)
@@ -101,6 +107,7 @@ async def _play(preparation: Preparation, steps: StepRunner) -> None:
             ("plan", tutorial.propose_issues),
             ("approve", tutorial.approve),
             ("work", tutorial.run_agent),
+            ("question", tutorial.wait_for_question),
             ("answer", tutorial.answer_question),
             ("review", tutorial.review),
             ("merge", tutorial.merge),
@@ -117,11 +124,12 @@ def _show_outcome(terminal: Terminal, steps: StepRunner, log: str) -> None:
     warnings = []
     lines = ["The trial has failed. Once the cause is gone, the same command starts a new one."]
     if steps.has_passed:
-        warnings = [redact(str(row)) for row in failures if row.answer and (row.call.is_write or row.flaw)]
+        warnings = [redact(str(row)) for row in traffic.list_oddities()]
         lines = [f"Warning: {warning}" for warning in warnings]
         lines.append("The trial has passed. You can delete the two repositories, or keep them for the next one.")
     report = None
-    if warnings or not steps.has_passed:
+    # The answers about a refused repository may have the texts of private issues.
+    if warnings or not (steps.has_passed or isinstance(steps.error, RepositoryRefused)):
         results = [*map(str, steps.results)]
         report = save_report(results, failures=failures, exchanges=traffic.exchanges, log=log, redact=redact)
         lines.append(f"For a bug report, the requests and GitHub's answers are saved without secrets in {report}")

@@ -6,13 +6,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.cli.trial.example import LIBRARY, build_example, is_trial_title, list_written_files
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
 from bot.github import reader
 from bot.github.objects import GitHubRepository, GitHubShape
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.runner.git.author import UserCommitMaker
-from bot.runner.git.program import Git
+from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.remote import RemoteRepository
 from bot.vocabulary import RepoName, Visibility
 
@@ -22,6 +22,15 @@ _MARK_PATTERN = re.compile(_MARK.format(role=r"(\w+)", run=r"(\d{1,3})"))
 _README = re.compile(r"readme(\.(md|txt|rst))?", re.IGNORECASE)
 _IGNORE_FILE = {".gitignore": "__pycache__/\n"}
 _PATHS_WITH_VARYING_CONTENT = (MARK_FILE, ".gitmodules", LIBRARY)
+
+
+class RepositoryRefused(UserMistake):
+    """The repository may have the person's own work."""
+
+    def __init__(self, name: RepoName, reason: str) -> None:
+        super().__init__(
+            f"{name} {reason}, so nothing was written. Name a new private repository with at most a README."
+        )
 
 
 class _Item(GitHubShape):
@@ -40,15 +49,15 @@ async def check_settings_and_items(send: Send, name: RepoName) -> RepoName:
     if snapshot.name.casefold() != name.casefold():
         raise UserMistake(f"{name} is now called {snapshot.name}: use that name.")
     if snapshot.visibility is not Visibility.PRIVATE:
-        raise _build_refusal(name, "is not private")
+        raise RepositoryRefused(name, "is not private")
     if repository.archived or repository.fork or repository.has_issues is False:
-        raise _build_refusal(name, "is archived, is a fork, or has issues turned off")
+        raise RepositoryRefused(name, "is archived, is a fork, or has issues turned off")
     call: Call | None = Call(None, "GET", f"{path}/issues", (("state", "all"), ("per_page", "100")))
     while call:
         page = await send(call)
         for item in reader.parse_answer(page, list[_Item], f"the issues of {name}"):
             if not is_trial_title(item.title):
-                raise _build_refusal(name, f"has the issue or pull request #{item.number}, which no trial made")
+                raise RepositoryRefused(name, f"has the issue or pull request #{item.number}, which no trial made")
         call = reader.build_next_page_call(call, page)
     return snapshot.name
 
@@ -80,7 +89,7 @@ class TrialRepository:
             self.last_run = await self._read_last_run()
         for ref in commits_by_ref:
             if not (self.last_run and ref.startswith("refs/heads/ecos/")):
-                raise _build_refusal(self.name, f"has the branch or tag {ref.split('/', 2)[2]}, which no trial made")
+                raise RepositoryRefused(self.name, f"has the branch or tag {ref.split('/', 2)[2]}, which no trial made")
         if self.head:
             await self._check_files()
 
@@ -99,7 +108,7 @@ class TrialRepository:
         for blob, path in re.findall(r" (\w+) [A-Z]\0([^\0]+)\0", changes):
             is_own = path in _PATHS_WITH_VARYING_CONTENT or (path, blob) in own_versions
             if not (_README.fullmatch(path) or (self.last_run and is_own)):
-                raise _build_refusal(self.name, f"has a commit with a file {path} that no trial wrote")
+                raise RepositoryRefused(self.name, f"has a commit with a file {path} that no trial wrote")
 
     async def push_first_code(self, run: int, library: "TrialRepository | None" = None) -> None:
         """Add one commit with the tutorial's code to the default branch. It pins ``library``, if that is given."""
@@ -117,11 +126,14 @@ class TrialRepository:
         tree = (await self.git("write-tree")).strip()
         author = UserCommitMaker(self.git, self.folder, self.remote.clone_url)
         self.head = await author.create_commit(tree, [self.head] if self.head else [], f"Begin ecos trial {run}")
-        await self.git("push", "--", self.remote.clone_url, f"{self.head}:refs/heads/{self.remote.default_branch}")
-
-
-def _build_refusal(name: RepoName, reason: str) -> UserMistake:
-    return UserMistake(f"{name} {reason}, so nothing was written. Name a new private repository with at most a README.")
+        branch = self.remote.default_branch
+        try:
+            await self.git("push", "--", self.remote.clone_url, f"{self.head}:refs/heads/{branch}")
+        except GitFailed as failure:
+            raise Outage(
+                f"`git push` to {branch} of {self.name} has failed ({failure}). "
+                "The token must be allowed to write contents, and no rule may protect that branch."
+            ) from None
 
 
 def _compute_blob_id(text: str) -> str:

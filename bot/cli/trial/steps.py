@@ -34,6 +34,8 @@ class StepRunner:
     tell: Callable[[str], None]
     deadline_seconds: float = DEADLINE_SECONDS
     results: list[StepResult] = field(default_factory=list)
+    error: Exception | None = None
+    """The error with which a step has explained its failure."""
 
     @property
     def has_passed(self) -> bool:
@@ -57,6 +59,7 @@ class StepRunner:
         except TimeoutError:
             message = f"It did not end within {self.deadline_seconds:g} seconds. {describe_wait()}".strip()
         except (EcosError, OSError) as error:
+            self.error = error
             message = str(error)
         except Exception as error:  # noqa: BLE001 the report is most needed for a bug
             traceback.print_exc()

@@ -116,6 +116,14 @@ class Traffic:
         last_tries = {(row.call.method, row.call.path, row.call.is_write): row for row in changed}
         return [row for row in last_tries.values() if row.has_failed]
 
+    def list_oddities(self) -> list[Exchange]:
+        """List the failures that are worth a warning although the trial has passed."""
+        return [
+            row
+            for row in self.list_failures()
+            if row.answer and not row.is_usual_refusal and (row.call.is_write or row.answer.status < 500)
+        ]
+
     def _read_call(self, request: httpx.Request) -> Call:
         path = request.url.path
         is_graphql = path == self._base_path.removesuffix("/v3") + GRAPHQL_PATH

@@ -1,18 +1,17 @@
 """Does what the reader of the tutorial does, and checks what each step leads to."""
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from contextlib import AsyncExitStack, aclosing
 from dataclasses import replace
 from typing import TypeVar
 
 from bot.cli.admin.serve import prepare_settings, start_bot
-from bot.cli.agents.local_jobs import connect_as_operator
+from bot.cli.agents.local_jobs import LocalJobs, connect_as_operator
 from bot.cli.agents.run import open_side_runner
 from bot.cli.output.formatting import strip_github_markup
 from bot.cli.plans.drafting import send_to_running_bot
 from bot.cli.trial.preparation import TrialInstallation
-from bot.cli.up.jobs import JobWorker
 from bot.errors import Outage
 from bot.features.awareness.stage.finder import StageFinder
 from bot.features.awareness.stage.position import PlanCondition, PlanPosition
@@ -20,6 +19,7 @@ from bot.features.checks.review import describe_review
 from bot.features.checks.review_data import Review
 from bot.features.claims.operations import ANSWER
 from bot.features.claims.tools.arguments import Answer
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.merging.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
 from bot.features.merging.operations import CLOSE_OPERATION, LIST_OPERATION, REQUEST_OPERATION
 from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed
@@ -38,13 +38,12 @@ from bot.runner.profiles.enrolment import enroll_profile
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import IssueId, Language, RepoName
+from bot.vocabulary import DraftId, IssueId, Language, RepoName
 
 T = TypeVar("T")
 POLL_INTERVAL_SECONDS = 0.5
 GITHUB_INTERVAL_SECONDS = 10
 """The pause before a question to the bot is repeated, if it asks GitHub for the answer."""
-_JOBS_WORKER_NAME = "jobs of runners"
 _DEAD_ENDS = (TurnCause.GIVEN_BACK, TurnCause.STOPPED, TurnCause.PAUSED, TurnCause.BASE)
 """The turns after which the tutorial cannot go on, so that nobody needs to wait for the deadline."""
 
@@ -58,7 +57,7 @@ class Tutorial:
         self._plan = ""
         self._chart_issue = ""
         """The issue with the question and the mistake."""
-        self._runner: asyncio.Task[None] | None = None
+        self._workers: list[asyncio.Task[None]] = []
         self._merge_notes: list[str] = []
 
     async def start_ecos(self, installation: TrialInstallation) -> str:
@@ -71,8 +70,7 @@ class Tutorial:
         self._operator = await self._stack.enter_async_context(aclosing(connect_as_operator(self._environment)))
         await self._wait_for(lambda: all(map(self._is_read, self._names)))
         await enroll_profile(self._operator, load_profile(PROFILE, None, self._environment), print)
-        self._bot.supervisor.keep_running(_JOBS_WORKER_NAME, JobWorker(self._environment))
-        self._stack.push_async_callback(self._bot.supervisor.stop_parts, _JOBS_WORKER_NAME)
+        self._start_worker(LocalJobs(self._environment, print).run())
         return "ecos has read both repositories"
 
     async def propose_issues(self) -> str:
@@ -83,7 +81,9 @@ class Tutorial:
         self._plan = await self._operator.call(WRITE_TYPED, TypedPlanConfirmed(typed, answer.preview))
         await self._wait_for(self._find_plan)
         await self._send_command("split", self._plan)
-        await self._wait_for(self._find_proposal)
+        proposal = await self._wait_for(self._find_proposal)
+        if fault := OPEN_DRAFTS.of(self._bot.state)[proposal].fault:
+            raise Outage(f"The scripted agent has not written the proposal ({fault.value}): {self._plan} says why.")
         return f"{self._plan} has the sentence, and the agent's proposal"
 
     async def approve(self) -> str:
@@ -98,8 +98,11 @@ class Tutorial:
         profile = load_profile(PROFILE, None, self._environment)
         # An interrupted trial may have left issues, so the runner gets only this plan.
         runner = await self._stack.enter_async_context(open_side_runner(self._environment, profile, self._plan))
-        self._runner = asyncio.create_task(runner.run())
-        self._stack.push_async_callback(cancel_and_wait, self._runner, repeat_seconds=10)
+        self._start_worker(runner.run())
+        await self._wait_for(lambda: (position := self._find_position()) and position.counts.ready)
+        return "the first issue is tested, and has a pull request"
+
+    async def wait_for_question(self) -> str:
         turns = await self._wait_for(lambda: [turn for turn in self._list_turns() if turn.cause is TurnCause.QUESTION])
         issue = get_issue_ref(self._bot.state, turns[0].item)
         if issue is None or issue.repo != self._names[1]:
@@ -146,10 +149,15 @@ class Tutorial:
         turns = (str(render_turn_with_mover(turn, audience, Language.ENGLISH)) for turn in self._list_turns())
         return strip_github_markup(" ".join(self._merge_notes or turns))
 
+    def _start_worker(self, work: Coroutine[None, None, None]) -> None:
+        worker = asyncio.create_task(work)
+        self._workers.append(worker)
+        self._stack.push_async_callback(cancel_and_wait, worker, repeat_seconds=10)
+
     async def _wait_for(self, find: Callable[[], T | None]) -> T:
         while not (result := find()):
-            if self._runner and self._runner.done():
-                self._runner.result()
+            for worker in filter(asyncio.Task.done, self._workers):
+                worker.result()
             if any(turn.cause in _DEAD_ENDS for turn in self._list_turns()):
                 raise Outage(self.describe_wait())
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
@@ -187,7 +195,7 @@ class Tutorial:
         plan = self._find_plan()
         return self._build_finder().find_position(plan) if plan else None
 
-    def _find_proposal(self) -> str | None:
+    def _find_proposal(self) -> DraftId | None:
         position = self._find_position()
         return position.proposal if position else None
 

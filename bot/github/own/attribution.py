@@ -6,12 +6,10 @@ code that parses it can refuse it.
 
 import json
 from datetime import datetime
-from typing import Any, TypeVar
-
-import msgspec
+from typing import Any
 
 from bot.github.changes import IssueEvent, Json
-from bot.github.objects import GitHubAccount, GitHubShape, Id, to_instant
+from bot.github.objects import GitHubAccount, GitHubShape, Id, to_instant, try_parse_shape
 from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
 from bot.github.own.rival_detector import MarkSighting, RivalDetector
 from bot.github.own.seal import SEAL_PREFIX, find_seal
@@ -23,7 +21,6 @@ from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
 from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
-T = TypeVar("T")
 STAND_IN_SLUG = "ecos"
 STAND_IN_ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{STAND_IN_SLUG}[bot]", "type": "Bot"}
 """The made-up bot account of this ecos when it writes with a user's token."""
@@ -137,7 +134,7 @@ class AuthorRewriter:
         """
         if not isinstance(body, str) or WRITER_MARK_PREFIX not in body:
             return {}
-        comment = _try_parse(json_object, _MarkedComment)
+        comment = try_parse_shape(json_object, _MarkedComment)
         item = find_item_ref(json_object)
         app = self.authorship.state().app
         account = self.user or (app.user if app else None)
@@ -194,7 +191,9 @@ class AuthorRewriter:
 
     def _attribute_closing(self, issue: Json) -> Json:
         """Return the change of ``closed_by`` if ecos closed ``issue``."""
-        parsed_issue = _try_parse(issue, _IssueOrComment) if self._is_token_account(issue.get("closed_by")) else None
+        parsed_issue = (
+            try_parse_shape(issue, _IssueOrComment) if self._is_token_account(issue.get("closed_by")) else None
+        )
         if parsed_issue is None or parsed_issue.closed_at is None or (item := find_item_ref(issue)) is None:
             return {}
         closed_at = to_instant(parsed_issue.closed_at)
@@ -210,7 +209,7 @@ class AuthorRewriter:
         by the event's id.
         """
         field = "assigner" if json_object.get("assigner") else "actor"
-        event = _try_parse(json_object, IssueEvent) if self._is_token_account(json_object.get(field)) else None
+        event = try_parse_shape(json_object, IssueEvent) if self._is_token_account(json_object.get(field)) else None
         issue = json_object.get("issue")
         item = find_item_ref(issue) or _find_issue_of_events_path(path)
         if event is None or item is None:
@@ -241,7 +240,7 @@ class AuthorRewriter:
         Only reactions of the account in use are attributed, since nobody can take back the reaction of
         another account.
         """
-        reaction = _try_parse(json_object, GitHubReaction)
+        reaction = try_parse_shape(json_object, GitHubReaction)
         location = split_issues_path(path)
         if not (reaction and location and reaction.user and reaction.user.id == self.user):
             return {}
@@ -251,7 +250,7 @@ class AuthorRewriter:
 
     def _attribute_edit(self, node: Json) -> Json:
         """Return the change of a GraphQL node's editor if ecos made the last edit."""
-        edit = _try_parse(node, _LastBodyEdit)
+        edit = try_parse_shape(node, _LastBodyEdit)
         if edit is None:
             return {}
         edited_at = to_instant(edit.last_edited_at)
@@ -283,7 +282,7 @@ def parse_observed_text(json_object: object) -> ObservedText | None:
 
     Pull requests and reviews give None, since ecos writes neither.
     """
-    fields = _try_parse(json_object, _IssueOrComment)
+    fields = try_parse_shape(json_object, _IssueOrComment)
     item = find_item_ref(json_object)
     if fields is None or item is None or not isinstance(json_object, dict):
         return None
@@ -316,13 +315,6 @@ def find_item_ref(json_object: object) -> IssueRef | None:
             return None
     digits = location[1].removeprefix("issues/") if location else ""
     return IssueRef(location[0], int(digits)) if location and digits.isdecimal() else None
-
-
-def _try_parse(json_object: object, shape: type[T]) -> T | None:
-    try:
-        return msgspec.convert(json_object, shape)
-    except (msgspec.ValidationError, UnicodeEncodeError):
-        return None
 
 
 def _get_id_or_zero(json_object: object) -> int:

@@ -13,7 +13,8 @@ from typing import Any
 
 import pytest
 
-from bot.cli.checkup import deliveries, doctor, gates, machine
+from bot.cli.checkup import deliveries, gates, machine
+from bot.cli.doctor import command as doctor
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.log.reader import LedgerReader

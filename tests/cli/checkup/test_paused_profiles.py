@@ -10,7 +10,7 @@ pytestmark = pytest.mark.slow
 
 def test_doctor_warns_of_a_paused_profile_until_it_is_resumed(ecos, monkeypatch):
     harness = RunHarness()
-    monkeypatch.setattr("bot.cli.checkup.doctor.recover_state", lambda _: harness.state)
+    monkeypatch.setattr("bot.cli.doctor.command.recover_state", lambda _: harness.state)
     warning = f"warn   profiles: {PROFILE} is paused. `ecos run resume {PROFILE}` ends the pause."
 
     harness.ask(runs.Set(PROFILE, paused=True))

@@ -84,7 +84,7 @@ def test_doctor_says_that_the_ledger_of_a_scan_cannot_be_read(
         raise Outage("the ledger is damaged")
 
     run.scan("octo/lib")
-    monkeypatch.setattr("bot.cli.checkup.doctor.recover_state", damaged)
+    monkeypatch.setattr("bot.cli.doctor.command.recover_state", damaged)
 
     told = run("doctor")
 

@@ -53,6 +53,7 @@ async def test_trial_without_consent_scope_or_free_repositories_pushes_nothing(l
 
     assert (code, laptop.store.tips) == (1, tips)
     assert words in output
+    assert any((laptop.folder / "here").iterdir()) is (change is remove_scope), "no report has the person's work"
 
 
 async def test_trial_ignores_the_persons_ecos_and_saves_a_forbidden_request(laptop):
@@ -83,5 +84,5 @@ async def test_trial_passes_after_a_refused_merge_and_after_itself(laptop):
     laptop.box.world.faults = FaultPlan(token_lacks=("checks=read", "actions=write"))
     for _ in range(2):
         code, output = await run_trial(laptop, "--yes")
-        assert (code, output.count("\npassed "), "Warning" in output) == (0, 11, False), output
+        assert (code, output.count("\npassed "), "Warning" in output) == (0, 12, False), output
     assert {*laptop.git.forbidden} == {"main was pushed to"}

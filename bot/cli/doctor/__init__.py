@@ -1,0 +1,1 @@
+"""The command ``ecos doctor``. Its checks are in ``checkup/``, which other commands use too, and in ``trial/``."""
