@@ -119,7 +119,11 @@ class RemoteRepository:
     async def fetch_parents(self, commit: str) -> list[str] | None:
         """Fetch the ids of the parents of ``commit``. Return ``None`` if GitHub does not show it."""
         call = tree.build_newest_commit_call(self.installation, self.name, commit)
-        return git_objects.read_parents(await self.send(call), commit)
+        if (parents := git_objects.read_parents(await self.send(call), commit)) is not None:
+            return parents
+        # The list may lack a commit that was just pushed.
+        call = git_objects.build_commit_call(self.installation, self.name, commit)
+        return git_objects.read_single_commit_parents(await self.send(call), commit)
 
     async def fetch_tree_id(self, commit: str) -> str:
         """Fetch the id of the files of ``commit``, or "" if GitHub does not show it."""

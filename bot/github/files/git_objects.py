@@ -72,6 +72,12 @@ def read_parents(outcome: Outcome, commit: str) -> list[str] | None:
     return [parent.sha for parent in commits[0].parents]
 
 
+def read_single_commit_parents(outcome: Outcome, commit: str) -> list[str] | None:
+    """Return the parents of ``commit`` from the answer to :func:`build_commit_call`, or ``None``. Raises Outage."""
+    shown = _parse_object(outcome, _Commit, "a commit")
+    return [parent.sha for parent in shown.parents] if shown and shown.sha == commit else None
+
+
 def read_first_commit(outcome: Outcome) -> ComparedCommit | None:
     """Return the first commit of a list, or ``None`` if GitHub shows none. Raises Outage."""
     commits = _parse_object(outcome, list[ComparedCommit], "a commit")

@@ -224,6 +224,11 @@ async def test_a_refusal_by_github_refuses_the_commit_and_a_failure_is_an_outage
             await check_with(failure)
 
 
+async def test_a_move_that_the_list_of_commits_lacks_so_far_is_accepted(hub: Hub) -> None:
+    hub.distort = lambda call, answer: GitHubAnswer(404) if call.path.endswith("/commits") else answer
+    assert await hub.is_accepted(PACKAGE_MOVE)
+
+
 async def test_a_pushed_move_is_accepted_but_not_as_a_merge_commit(tmp_path: Path) -> None:
     async with run_lab(tmp_path, shop("api")) as lab:
         checkout = await cloned(lab, tmp_path)
