@@ -9,8 +9,8 @@ from typing import Literal
 from bot.cli.trial.traffic import Traffic
 from bot.errors import EcosError
 
-DEADLINE_SECONDS = 300
-"""The time for one step. It allows for the longest pause between two polls, and for a rate limit of a minute."""
+DEADLINE_SECONDS = 600
+"""The time for one step. It allows for rate limits, and for a busy Windows, where git starts slowly."""
 GLANCE_SECONDS = 0.2
 MAX_SHOWN_FAILURES = 3
 Step = Callable[[], Coroutine[None, None, str]]

@@ -117,11 +117,11 @@ class Traffic:
         return [row for row in last_tries.values() if row.has_failed]
 
     def list_oddities(self) -> list[Exchange]:
-        """List the failures that are worth a warning although the trial has passed."""
+        """List the failures that are worth a warning although the trial has passed. A read may just be too early."""
         return [
             row
             for row in self.list_failures()
-            if row.answer and not row.is_usual_refusal and (row.call.is_write or row.answer.status < 500)
+            if row.answer and not row.is_usual_refusal and (row.call.is_write or row.answer.status in (200, 403))
         ]
 
     def _read_call(self, request: httpx.Request) -> Call:
