@@ -4,6 +4,7 @@ The tests in this folder run on every operating system. ``run.py`` gives them no
 packages but pytest and those of ecos.
 """
 
+import ctypes
 import os
 import signal
 import socket
@@ -23,14 +24,13 @@ import pytest
 
 Result = TypeVar("Result")
 SCRIPTS_FOLDER = Path(sysconfig.get_path("scripts"))
+IS_WINE = sys.platform == "win32" and hasattr(ctypes.windll.ntdll, "wine_get_version")
 DEADLINE_SECONDS = 600
 """How long one command or wait may take. It is below pytest's limit for a test, so that a failure shows the output."""
 _EXCLUDED_VARIABLE_PREFIXES = ("ECOS_", "GH_", "GITHUB_", "XDG_", "PYTHONUTF8", "PYTHONIOENCODING")
 _LOG_NUMBERS = count()
 
 if sys.platform == "win32":
-    import ctypes
-
     OWN_CONSOLE = subprocess.CREATE_NO_WINDOW
     # A job of CI may ignore Ctrl-C, and its children would too.
     ctypes.windll.kernel32.SetConsoleCtrlHandler(None, False)

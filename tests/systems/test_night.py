@@ -13,9 +13,9 @@ from bot.system import battery, wake_lock
 from bot.system.event_loop import new_event_loop
 from bot.system.network.messages import Request, run_apprise
 from bot.system.wake_lock import WakeLock
+from tests.systems.conftest import IS_WINE
 from tests.systems.inbox_harness import open_inbox
 
-IS_WINE = sys.platform == "win32" and hasattr(ctypes.windll.ntdll, "wine_get_version")
 ES_CONTINUOUS = 0x8000_0000
 ES_SYSTEM_REQUIRED = 1
 SYSTEM_REQUIRED = 1

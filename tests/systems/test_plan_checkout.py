@@ -17,6 +17,7 @@ from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_fol
 from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import RepoName
+from tests.systems.conftest import IS_WINE
 
 FOLDER_NAME = "Zoé's 計画"
 BUILD = "import os; os.makedirs('built files', exist_ok=True); open('built files/é', 'w').close()"
@@ -64,6 +65,7 @@ def test_clone_in_an_unusual_folder_is_set_up_and_stays_clean(tmp_path):
     assert subprocess.check_output(["git", "status", "--porcelain"], cwd=clone) == b""
 
 
+@pytest.mark.skipif(IS_WINE, reason="Wine cannot make a junction")
 @pytest.mark.parametrize("name", ["hooks", "modules"])
 def test_link_or_junction_that_a_set_up_leaves_for_git_is_removed_without_its_target(tmp_path, name):
     link = tmp_path / "clone/.git" / name
