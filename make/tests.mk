@@ -47,7 +47,7 @@ test-windows: ## tests/systems under the Wine in WINDOWS=FOLDER; ONLY=tutorial f
 	  echo 'make test-windows needs WINDOWS=FOLDER, with the programs wine and stop: see CONTRIBUTING.md#windows-and-macos' >&2; exit 1; }
 	@true | (trap '"$(WINDOWS)/stop"' EXIT; \
 	  env -u PYTHONPATH $${SSL_CERT_FILE:+"SSL_CERT_FILE=Z:$$SSL_CERT_FILE"} \
-	  "$(WINDOWS)/wine" python tests/systems/run.py -q -k "$(ONLY)") 2>&1 | cat
+	  "$(WINDOWS)/wine" python tests/systems/run.py -q -o faulthandler_timeout=1800 -k "$(ONLY)") 2>&1 | cat
 
 types-windows: $(VENV)/.installed ## check the types as on Windows
 	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot

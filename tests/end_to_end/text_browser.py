@@ -7,7 +7,7 @@ import time
 from lxml import html
 
 RELOAD_SECONDS = 1
-PATIENCE_SECONDS = 240
+PATIENCE_SECONDS = 600
 
 
 class TextBrowser:

@@ -35,7 +35,7 @@ def main() -> None:
         run_or_exit("uv", "pip", "install", "--quiet", "--python", python, "-c", "requirements/dev.txt", "pytest-xdist")
         # A test that hangs ends its process after faulthandler_timeout. With -n, the others go on in a new one.
         folder_options = ("--confcutdir", "tests/systems", "tests/systems")
-        run_or_exit(python, "-m", "pytest", "-n", "2", *folder_options, *pytest_options)
+        run_or_exit(python, "-m", "pytest", "-n", "2", "--dist", "worksteal", *folder_options, *pytest_options)
 
 
 if __name__ == "__main__":
