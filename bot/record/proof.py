@@ -168,7 +168,7 @@ class UnpublishedReason(StrEnum):
     OTHER_REPOSITORY = "other-repository"
     """It is in a sibling or a submodule."""
     AMBIGUOUS = "ambiguous"
-    """The runner's disk has one file for names that differ in case, or a plain file for a symbolic link."""
+    """The runner's disk has one file for names that differ in case, or lacks executable bits or symbolic links."""
     MEND_TAKEN_BACK = "mend-taken-back"
     BY_PRODUCT = "by-product"
     """It looks written by a tool. This is the only reason that leaves a verdict as it is."""

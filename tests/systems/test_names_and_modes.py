@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.errors import Outage
+from bot.runner.git.intent import WorkIntent
 from bot.runner.git.work_folder import Copy
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.remote import RemoteRepository
@@ -154,8 +156,49 @@ async def change_twins(origin, *, agent_commits):
     assert await origin.collect(work) == expected
 
 
+async def rebuild_index(origin, *, agent_commits):
+    base = {"bin/run": (PROGRAM, SCRIPT), "tool": (PROGRAM, "tool\n"), "link": (LINK, "tool")}
+    base |= {"old.bat": (FILE, "echo hello\r\n"), "tool.cmd": (PROGRAM, "echo tool\r\n")}
+    work = await origin.open_workspace(base)
+    written = {"tool": (PROGRAM, "tool\nand more\n")}
+    write(work, written)
+    origin.git(work.path, "rm", "-r", "--cached", ".")
+    origin.git(work.path, "add", ".")
+    if agent_commits:
+        origin.git(work.path, "commit", "-m", "Apply the ignore rules")
+
+    assert await origin.collect(work) == base | written
+    assert "bin/run" in await list_left_out(work)
+
+    origin.git(work.path, "update-index", "--chmod=-x", "bin/run", "tool", "tool.cmd")
+    await work.save_intent(WorkIntent().add_words("No file is executable any more."))
+    assert {mode for mode, _ in (await origin.collect(work)).values()} == {FILE, LINK}
+
+
+async def conflict_in_hidden_twin(origin):
+    base = list_plain("NOTES", "notes")
+    work = await origin.open_workspace(base)
+    origin.git(origin.store.get_clone(work.remote).path, "config", "core.ignorecase", "true")
+    origin.git(work.path, "rm", "--force", "NOTES")
+    write(work, list_plain("new"))
+    origin.commit(base | {"NOTES": (FILE, "Changed on the base\n")})
+
+    with pytest.raises(Outage, match="NOTES has a conflict, and this disk cannot hold it"):
+        await work.prepare()
+
+    renamed = list_plain("notes", "history")
+    origin.commit(renamed)
+    assert await work.prepare() == ()
+    assert await origin.collect(work) == renamed | list_plain("new")
+
+
+def test_conflict_in_the_twin_that_is_not_on_the_disk_is_refused_and_loses_no_work(tmp_path):
+    with asyncio.Runner(loop_factory=new_event_loop) as loop:
+        loop.run(conflict_in_hidden_twin(Origin(tmp_path)))
+
+
 @pytest.mark.parametrize("agent_commits", [False, True])
-@pytest.mark.parametrize("scenario", [move_files, change_twins])
+@pytest.mark.parametrize("scenario", [move_files, change_twins, rebuild_index])
 def test_commit_is_what_the_agent_made_also_after_the_base_has_moved(tmp_path, scenario, agent_commits):
     with asyncio.Runner(loop_factory=new_event_loop) as loop:
         loop.run(scenario(Origin(tmp_path), agent_commits=agent_commits))

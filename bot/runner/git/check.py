@@ -58,6 +58,8 @@ class PublishRules:
     """The folders beside the working tree, to which no manifest may get a path."""
     named_files: Sequence[str] = ()
     """The files that would be litter if the task or the summary did not name them. They are checked as usual."""
+    changes_modes: bool = False
+    """Whether the task or the summary speaks of executable bits."""
     approved_workflows: str = ""
     """The digest of the only change of workflows that may be published."""
 

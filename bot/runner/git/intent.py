@@ -6,6 +6,7 @@ from typing import Self
 
 from bot.runner.git.litter import AGENT_SETTINGS_PATTERN
 
+_MODES_PATTERN = re.compile(r"chmod|ex[eé]cutable|exec(?:ute)? (?:bit|permission)|file mode", re.IGNORECASE)
 _LINE_ENDS_PATTERN = re.compile(
     r"\b(?:(?:cr)?lf|eol|dos2unix|unix2dos|line[ -]?(?:end(?:ing)?|break|terminator|separator)s?|end[ _-]of[ _-]lines?"
     r"|(?:unix|windows|dos)[ -](?:newline|format|style|ending)s?|carriage returns?"
@@ -26,11 +27,16 @@ class WorkIntent:
     restarts_checks: bool = False
     """Whether a commit is pushed even without a change. A check that is only run again would get the old title."""
     changes_line_ends: bool = False
+    changes_modes: bool = False
     named_files: tuple[str, ...] = ()
     """The files of coding agents that were named, and so are no litter."""
 
     def add_words(self, words: str) -> Self:
         """Return the intent after ``words``, which are of the task or of the agent's summary."""
         named_files = {*self.named_files, *AGENT_SETTINGS_PATTERN.findall(words.replace("\\", "/"))}
-        changes_line_ends = self.changes_line_ends or bool(_LINE_ENDS_PATTERN.search(words))
-        return replace(self, changes_line_ends=changes_line_ends, named_files=tuple(sorted(named_files)))
+        return replace(
+            self,
+            changes_line_ends=self.changes_line_ends or bool(_LINE_ENDS_PATTERN.search(words)),
+            changes_modes=self.changes_modes or bool(_MODES_PATTERN.search(words)),
+            named_files=tuple(sorted(named_files)),
+        )

@@ -239,8 +239,10 @@ class WorkingTree:
         await self.names.stage_renames(last_known_commit, rewound)
         files, twins = await self.names.stage_twins(last_known_commit, await self._list_changed_files())
         exempt = {*rewound, *self.uncommittable_paths}
-        links = await stage_with_modes(self.git, files, last_known_commit, self._limits, exempt=exempt)
-        self.ambiguous_paths = [*twins, *links]
+        undone = await stage_with_modes(
+            self.git, files, last_known_commit, self._limits, exempt=exempt, changes_modes=self.rules.changes_modes
+        )
+        self.ambiguous_paths = [*twins, *undone]
         await self.names.align_disk()
 
     async def _find_rewound_paths(self, last_known_commit: str, head: str) -> set[str]:

@@ -219,7 +219,8 @@ class Workspace:
         """Return the working tree, after making its ``.git`` safe for the runner's git."""
         if self.path != self._path_stem:
             self._work_folder.create()
-        rules = replace(self._rules, named_files=self._record.intent.named_files)
+        intent = self._record.intent
+        rules = replace(self._rules, named_files=intent.named_files, changes_modes=intent.changes_modes)
         tree = WorkingTree(self.path, self._record.branch, git, rules)
         settings = await self._author.read_workspace_settings()
         tree.sanitize_git_folder(self._clone.path, self._record.remote.clone_url, settings)

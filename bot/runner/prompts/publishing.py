@@ -25,7 +25,8 @@ _REMEDIES = {
     UnpublishedReason.LINE_ENDS: "To change line ends, say so in your summary. For CRLF, use `.gitattributes`.",
     UnpublishedReason.AMBIGUOUS: (
         "Names that differ only in case are one file here: `git rm --cached NAME` deletes only that name. "
-        "A symbolic link is a file with a path in it: edit the file at that path."
+        "A symbolic link is a file with a path in it: edit the file at that path. "
+        "If a file is to lose its executable bit, say so in your summary."
     ),
     UnpublishedReason.OTHER_REPOSITORY: "Do the work without changing other repositories. If that cannot be done, ask.",
 }

@@ -64,6 +64,24 @@ def choose_new_mode(staged_mode: str, source: TreeEntry | None, content: bytes, 
     return EXECUTABLE_MODE if is_executable and limits.lacks_executable_bit else FILE_MODE
 
 
+def find_forgotten_modes(
+    old: Mapping[str, TreeEntry], new: Mapping[str, TreeEntry], limits: DiskLimits
+) -> dict[str, TreeEntry]:
+    """Return the corrected entries of the files that have lost their mode to ``git rm -r --cached . && git add .``.
+
+    Unlike ``git update-index --chmod=-x``, that spares no executable file.
+    """
+    kept = old.keys() & new.keys()
+    programs = [path for path in kept if old[path].mode == EXECUTABLE_MODE]
+    links = [path for path in kept if old[path].mode == LINK_MODE]
+    forgotten = []
+    if limits.lacks_executable_bit and all(new[path].mode == FILE_MODE for path in programs):
+        forgotten += programs
+    if limits.lacks_links:
+        forgotten += [path for path in links if new[path] == TreeEntry(FILE_MODE, old[path].object_id)]
+    return {path: TreeEntry(old[path].mode, new[path].object_id) for path in forgotten}
+
+
 def choose_edited_link_mode(target: bytes, content: bytes, limits: DiskLimits) -> str | None:
     """Return the mode of a file that stood for a link to ``target``, or ``None`` if text was added to that target."""
     if b"\n" in content and (content.startswith(target) or target in content.splitlines()):

@@ -9,6 +9,7 @@ from bot.runner.git.disk_limits.mode_rules import (
     LINK_MODE,
     choose_edited_link_mode,
     choose_new_mode,
+    find_forgotten_modes,
     match_sources,
 )
 from bot.runner.git.index import read_index, restore_files, stage_files, write_index
@@ -32,9 +33,12 @@ async def _find_sources(
 
 
 async def stage_with_modes(
-    git: Git, files: Collection[str], commit: str, limits: DiskLimits, *, exempt: Collection[str]
+    git: Git, files: Collection[str], commit: str, limits: DiskLimits, *, exempt: Collection[str], changes_modes: bool
 ) -> list[str]:
-    """Stage ``files``, and correct all that has changed since ``commit``. Return the links whose edit was undone."""
+    """Stage ``files``, and correct all that has changed since ``commit``. Return the paths with an undone change.
+
+    With ``changes_modes``, each removal of an executable bit is taken as meant.
+    """
     known = await read_entries(git, commit)
     index = await read_index(git)
     if files:
@@ -52,9 +56,12 @@ async def stage_with_modes(
         entry = TreeEntry(mode, sources.get(path, index[path]).object_id)
         if entry != index[path]:
             entries[path] = entry
-    await write_index(git, entries)
+    forgotten = find_forgotten_modes(known, index, limits)
+    forgotten = {path: entry for path, entry in forgotten.items() if entry.mode == LINK_MODE or not changes_modes}
+    await write_index(git, entries | forgotten)
     await stage_files(git, (path for path in entries if entries[path].object_id != index[path].object_id))
-    return await _correct_edited_links(git, known, changed, limits) if limits.lacks_links else []
+    edited_links = await _correct_edited_links(git, known, changed, limits) if limits.lacks_links else []
+    return [*forgotten, *edited_links]
 
 
 async def _correct_edited_links(
