@@ -36,10 +36,13 @@ def has_python_tests(files: ProjectFiles, members: Collection[str] = ()) -> bool
 
 
 def list_test_files(files: ProjectFiles) -> list[str]:
-    """Return the paths of the files that are named like tests."""
+    """Return the paths of the files that are named like tests, or that ``testpaths`` names."""
     if _has_setting(files, "python_files"):
         return [path for path in _list_modules(files) if "test" in path]
-    return [path for path in _list_modules(files) if _TEST_FILE.fullmatch(posixpath.basename(path))]
+    test_paths = _list_test_paths(files)
+    return [
+        path for path in _list_modules(files) if path in test_paths or _TEST_FILE.fullmatch(posixpath.basename(path))
+    ]
 
 
 def list_subprojects(files: ProjectFiles) -> list[str]:

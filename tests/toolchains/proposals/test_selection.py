@@ -132,6 +132,7 @@ def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
             f"{PYTHON} -m pytest -q --ignore=api; {PYTHON} -m pytest -q (in api)",
         ),
         ({"a.cpp": "", "a.h": "", "b.cpp": "", "test_a.py": PYTHON_TEST, "test_b.py": PYTHON_TEST}, ""),
+        ({"test.py": PYTHON_TEST, "pytest.ini": "[pytest]\ntestpaths = test.py\n"}, f"{PYTHON} -m pytest -q"),
         ({"requirements.txt": "openai", "test_connection.py": "print(ask())\n"}, ""),
         ({"package.json": "{}", "bun.lock": "", "a.test.ts": ""}, "bun test"),
         ({"package.json": JEST, "bun.lockb": ""}, "bun run test"),
