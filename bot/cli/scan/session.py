@@ -19,6 +19,7 @@ from bot.errors import UserMistake
 from bot.orchestrator.inputs import upstream
 from bot.record.inbound import ItemPollDue
 from bot.record.payload import PolicyAdopted
+from bot.record.policy import TRIAL_NAMES
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef, RepoId
 
@@ -101,7 +102,7 @@ class ScanSession:
             )
         raise UserMistake(
             f"No repository of {owner} is selected: check the names and topics, "
-            "and that the repositories are neither forks nor archived "
+            f"and that the repositories are neither forks nor archived, nor named {TRIAL_NAMES} "
             "(docs/reference/configuration.md#select-repositories)"
         )
 

@@ -37,7 +37,8 @@ from bot.vocabulary import RepoName
 
 _ANNOUNCEMENT = """\
 ecos will play its tutorial in {0} and {1} on {host}, in your name. That takes a few minutes.
-It pushes code to both default branches, opens four issues and two pull requests, and merges these.
+It writes nothing unless both are private, and hold no more than a README or an earlier trial.
+Then it pushes code to both default branches, opens four issues and two pull requests, and merges these.
 It starts no model, no agent of yours and no workflow, and deletes nothing on GitHub."""
 
 
