@@ -1,6 +1,6 @@
 """The awareness rules, each of which finds one kind of signal about open work.
 
-docs/reference/plans.md#see-what-needs-a-person gives their conditions.
+docs/reference/plans.md#see-what-needs-a-person lists them for users.
 """
 
 from collections import defaultdict
