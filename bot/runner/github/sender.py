@@ -1,6 +1,6 @@
 """Sends the runner's calls to GitHub with githubkit, which waits for a rate limit and then repeats the request.
 
-docs/dev/decisions/0010-dependencies.md says which parts of githubkit are left out, and why.
+docs/dev/decisions.md#dependencies says which parts of githubkit are left out, and why.
 """
 
 import asyncio
