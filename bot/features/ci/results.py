@@ -28,7 +28,7 @@ from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, Ite
 UNUSED_WORKFLOW_AGE = Duration(35 * DAY)
 """A workflow or check counts as removed if it has not run on the default branch for this long, while others have.
 
-``stopped_workflows`` finds out sooner, but only for GitHub Actions.
+``stopped_workflows`` usually finds out sooner.
 """
 MAX_UNMATCHED_RUNS_PER_REPO = 100
 """The maximum number of runs that a repository keeps for commits which belong to no known pull request."""

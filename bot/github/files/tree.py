@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import field
 
 from bot.frozen import dataclass
+from bot.github.changes import ListEndpoint
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer, quote_path_segment, require_answer, require_success
@@ -55,6 +56,11 @@ class _Tree(GitHubShape):
 class _Blob(GitHubShape, rename="camel"):
     text: str | None = None
     is_truncated: bool = False
+
+
+def build_commits_endpoint(ref: str, count: int) -> ListEndpoint[_CommitWithSha]:
+    """Describe the list of the commits up to ``ref``, newest first, in pages of ``count``."""
+    return ListEndpoint("commits", "commits", _CommitWithSha, (("sha", ref),), size=count)
 
 
 def build_newest_commit_call(installation: InstallationId, repo: RepoName, ref: str | None = None) -> Call:

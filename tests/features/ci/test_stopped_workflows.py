@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.endpoints import actions
-from bot.vocabulary import HOUR
+from bot.vocabulary import DAY, HOUR
 from tests.features.ci.harness import read_brief
 from tests.features.claims.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
 from tests.replica.harness import ReplicaHarness
@@ -42,6 +42,7 @@ def is_red(harness):
         ("on:\n  pull_request:\n  workflow_dispatch:\njobs:\n  push: {}", False),
         ("on:\n  push:\n    paths: [docs/**]", True),
         ("on:\n  schedule:\n    - cron: 0 0 1 * *", True),
+        ("on:\n  push:\n    branches-ignore: [main]", False),
         ("on: [", True),
     ],
 )
@@ -64,6 +65,34 @@ def test_failure_of_a_workflow_whose_file_was_never_visible_keeps_counting():
     harness = build_red_plan(workflow_text=None)
     harness.wait(2 * HOUR)
     assert is_red(harness)
+
+
+@pytest.mark.parametrize(
+    ("report", "commits", "stays_red"),
+    [
+        (acts.EndCheck, "pf-----", False),
+        (acts.SetStatus, "f-----", False),
+        (acts.EndCheck, "f----", True),
+        (acts.SetStatus, "p-f-----", True),
+        (acts.EndWorkflow, "f-----", True),
+    ],
+)
+def test_failure_of_another_ci_stops_counting_once_it_is_gone_from_new_commits(report, commits, stays_red):
+    """On each of ``commits``, the check passes (p), fails (f) or does not run (-)."""
+    harness = ReplicaHarness()
+    harness.run_until_idle()
+    harness.create_issue("anna", "WAZAA", "A part", "Part of #29")
+    harness.act(write_workflow("on:\n  push:\n    paths: [docs/**]"))
+    for number, result in enumerate(commits):
+        harness.act(acts.WriteFile("anna", WAZAA, "notes.txt", str(number)))
+        if result != "-":
+            harness.act(report("anna", WAZAA, "build", "success" if result == "p" else "failure"))
+        harness.run_until_idle()
+    harness.wait(2 * HOUR)
+    assert is_red(harness)
+    harness.wait(DAY)
+    assert is_red(harness) == stays_red
+    assert harness.warnings == []
 
 
 @pytest.mark.parametrize("is_webhook_lost", [False, True])
