@@ -22,6 +22,7 @@ from bot.crews.split import step_order as split
 from bot.crews.step_order import has_steps_left, list_due_stages
 from bot.crews.wire import Start, Stopped, decode_model_settings, decode_order, encode_run_message
 from bot.record.draft import CrewFault, ModelUsage
+from bot.system.awake_clock import start_awake_clock
 from bot.system.own_process import isolate_forked_process
 from bot.system.places import create_home_folder
 
@@ -77,7 +78,7 @@ def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:
     from bot.crews.split import flow  # noqa: PLC0415
 
     budget = RunBudget(job.allowance, model.price)
-    client = ModelClient(model, budget, lambda: time.monotonic_ns() // 1_000_000, time.sleep)
+    client = ModelClient(model, budget, start_awake_clock(), time.sleep)
     client.book = partial(_book_cost, channel)
     if not resolve_model_route(model).is_openai_compatible:
         client.streaming = StreamingMode.OFF

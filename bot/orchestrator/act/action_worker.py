@@ -49,6 +49,8 @@ from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Instant, RepoId, Term, UserId
 
 ActionOutcome = WritePerformed | WritePostponed | GivenUp | FinalCheckResult
+HELD_ANSWER_PAUSE_MS = 1_000
+"""How often the answer to a question, such as ``/ecos status``, checks whether polling has caught up."""
 
 
 class ActionWorker:
@@ -212,6 +214,8 @@ class ActionWorker:
             due_at = max(
                 due_at, compute_earliest_repeat_time(task), compute_earliest_write_time(pending.action, context)
             )
+            if _is_answer_to_question(pending.action) and context.freshness.find_end_of_hold():
+                due_at = max(due_at, Instant(context.now + HELD_ANSWER_PAUSE_MS))
         if due_at > context.now:
             return due_at
         if (rendered := await render_task(task, context, inputs)) is None:
@@ -328,6 +332,11 @@ def _may_have_moved(outcome: ActionOutcome, pending: PendingAction, context: Wor
         return isinstance(pending.action, Reply) and not pending.postponed
     is_failing = any(repo in context.contact.poll_failures for repo in pending.action.required_repositories)
     return not pending.postponed or is_failing or is_action_out_of_reach(pending, context.state)
+
+
+def _is_answer_to_question(action: Action) -> bool:
+    """Return whether ``action`` is a reply that shows how things stand, in any repository, as a roll-up does."""
+    return isinstance(action, Reply) and any(message.answered_question_key for message in action.messages)
 
 
 def _describe_bug(error: Exception) -> str:

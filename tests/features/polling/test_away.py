@@ -1,14 +1,17 @@
 """ecos on a laptop treats sleep, shutdown and loss of the network as normal events."""
 
+import asyncio
 from dataclasses import replace
 
 import pytest
 
+from bot.crews.port import Finished, Step
 from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
 from bot.github.port import Call, GitHubAnswer
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.orchestrator.runtime.recovery import recover_state
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
 from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
@@ -19,7 +22,7 @@ from tests.features.drafts.drafts_harness import PLAN as DRAFTED_PLAN
 from tests.features.drafts.drafts_harness import list_plan_proposals, read_theory_section
 from tests.features.polling.away_harness import fail_github_calls
 from tests.features.polling.harness import POLL_ROUND_MS
-from tests.replica.virtual import SimulationSettings
+from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
 pytestmark = pytest.mark.slow
 
@@ -248,6 +251,48 @@ def test_a_proposal_that_was_approved_during_a_long_sleep_does_not_expire(laptop
     laptop.wait(3 * POLL_ROUND_MS)
 
     assert read_theory_section(laptop) is not None
+
+
+@pytest.mark.parametrize("sleeps", [True, False])
+def test_model_job_that_a_sleep_broke_goes_on_once_with_the_rest_of_its_budget(laptop, monkeypatch, sleeps) -> None:
+    jobs = []
+
+    async def run(_, job, stepped):
+        jobs.append(job)
+        if not job.done:
+            stepped(Step("matching", "{}", ModelUsage(calls=1)))
+        await job.book(ModelUsage(calls=1))
+        await asyncio.sleep(60)
+        return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.LATE)
+
+    monkeypatch.setattr(SimulatedProcess, "run", run)
+    laptop.edit_body("anna", PLAN, DRAFTED_PLAN)
+    laptop.comment("anna", "FLUENCE#20", f"Part of {PLAN}")
+    laptop.wait(POLL_ROUND_MS).comment("anna", PLAN, DOCS_COMMAND)
+    while not jobs:
+        laptop.wait(10_000)
+    if sleeps:
+        laptop.sleep(8 * HOUR)
+        with fail_github_calls():
+            laptop.wait(5 * MINUTE)
+        assert len(jobs) == 1
+    laptop.wait(3 * POLL_ROUND_MS)
+
+    first, *later = jobs
+    assert [(len(job.done), first.allowance.calls - job.allowance.calls) for job in later] == [(1, 2)] * sleeps
+    assert len(list_plan_proposals(laptop)) == 1
+
+
+def test_status_that_was_asked_during_a_sleep_shows_what_changed_in_other_repositories(laptop: Laptop) -> None:
+    laptop.sleep(HOUR)
+    for text in ("/ecos link DevTools#162", "/ecos unlink DevTools#162", f"Blocks {CHORE}"):
+        laptop.comment("anna", "FLUENCE#20", text)
+    laptop.comment("anna", CHORE, "/ecos status")
+    laptop.sleep(HOUR)
+    laptop.wait(2 * POLL_ROUND_MS)
+
+    (reply,) = laptop.list_reply_texts(CHORE)
+    assert "**blocked**" in reply
 
 
 def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:

@@ -40,6 +40,9 @@ from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 
+FAULTS_OF_ABSENCE = (CrewFault.LATE, CrewFault.TIMEOUT, CrewFault.UNREACHABLE)
+"""The faults that a sleep of the machine or a lost network can cause."""
+
 
 @kind("crew-booked")
 class CrewBooked(FeatureInbound):
@@ -111,8 +114,7 @@ class DraftRunner(DraftWriter):
         try:
             await super()._write_or_end_draft(name)
         finally:
-            self._reserved_budgets.pop(name, None)
-            self._bookings.pop(name, None)
+            self._release_budget(name)
 
     async def _write_draft(self, name: DraftId) -> None:
         """Brief a crew, make a text from its findings, and report it. Each step is logged before the next one
@@ -203,10 +205,27 @@ class DraftRunner(DraftWriter):
         await self._context.wait_for_decision(cause)
 
     async def _run_crew(self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None = None) -> Finished:
-        """Run a crew, continuing after the steps that are in the log, and return its result.
+        """Run a crew and return its result. If a sleep breaks the run, go on afterwards with the rest of its budget.
 
         ``ask`` answers the crew's tool calls.
         """
+        context = self._context
+        while True:
+            awake_since = context.freshness.since
+            finished = await self._run_remaining_steps(name, ask)
+            if finished.fault not in FAULTS_OF_ABSENCE or context.freshness.since == awake_since:
+                return finished
+            self._release_budget(name)
+            # The network returns some time after the machine wakes, and polling shows when.
+            while context.contact.is_polling_only and (
+                context.contact.is_offline or context.freshness.find_end_of_hold()
+            ):
+                await context.scheduler.sleep_until(context.compute_next_poll_time())
+
+    async def _run_remaining_steps(
+        self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None
+    ) -> Finished:
+        """Run a crew, continuing after the steps that are in the log, and return its result."""
         draft, crew_brief = self._require_draft_and_brief(name)
         if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (crew_brief.theory and crew_brief.work):
             return Finished((), DraftAuthorKind.TEMPLATE)
@@ -242,11 +261,15 @@ class DraftRunner(DraftWriter):
         # steps from before a restart may be another model's
         return dataclasses.replace(finished, model="") if logged_steps else finished
 
-    def _renew_budget(self, name: DraftId) -> ModelUsage | None:
-        """Reserve a budget for a new crew run of the draft. The bookings of the previous run stay spent."""
-        draft = self._get_unwritten_draft(name)
+    def _release_budget(self, name: DraftId) -> None:
+        """Give back what is reserved for the draft's crew run. Its bookings stay spent."""
         self._reserved_budgets.pop(name, None)
         self._bookings.pop(name, None)
+
+    def _renew_budget(self, name: DraftId) -> ModelUsage | None:
+        """Reserve a budget for a new crew run of the draft."""
+        draft = self._get_unwritten_draft(name)
+        self._release_budget(name)
         if draft is not None and self._load_brief(draft) is not None:
             self._reserved_budgets[name] = self._compute_allowance(draft)
         return self._reserved_budgets.get(name)
