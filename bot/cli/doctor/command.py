@@ -1,5 +1,6 @@
 """The command ``ecos doctor``, which prints one line for each problem and how to fix it."""
 
+import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, partial
@@ -37,7 +38,7 @@ from bot.cli.client.service import (
     list_served_accounts,
     runs_with_user_token,
 )
-from bot.cli.output.formatting import format_count, show_result
+from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_ledger_path, get_settings_path
@@ -61,6 +62,9 @@ _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
 """The subjects whose findings mean nothing for a PBFT member that has never run."""
 _ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "/rpc")
 """The subjects whose findings are printed even if the check passed."""
+_NOT_SET_UP = """wrong  ecos is not set up here.
+       On a laptop, run `ecos up`. On a server, run `ecos setup`.
+       If it is set up in another folder, name that in ECOS_DATA_DIR."""
 STALLED_AFTER_MS = Duration(15 * 60_000)
 """The time after which work that waits for no known reason gives a warning."""
 
@@ -115,6 +119,9 @@ def doctor_command(
         environment = terminal.load_settings()
     except Misconfigured as error:
         settings_fault = report_wrong("settings", str(error))
+    if not (file or everything or settings_fault or wants_json() or _has_any_setup(environment)):
+        print_safe_text(substitute_program_name(_NOT_SET_UP))
+        return 1
     member_file = None if file is None else read_member_file(Path(file))
     member = member_file.name if isinstance(member_file, PbftFile) else find_pbft_member_name(environment)
     # Bot and runner often share a token, and so its findings.
@@ -128,6 +135,12 @@ def doctor_command(
     text = substitute_program_name(redact("\n".join(_render_findings(findings, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
+
+
+def _has_any_setup(environment: Mapping[str, str]) -> bool:
+    """Return whether there is anything to check: a data folder, or a variable of ecos."""
+    has_variable = any(name.startswith("ECOS_") and value.strip() for name, value in environment.items())
+    return has_variable or os.path.lexists(get_data_dir(environment))
 
 
 def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> Iterator[str]:

@@ -15,6 +15,7 @@ import pytest
 
 from bot.cli.checkup import deliveries, gates, machine
 from bot.cli.doctor import command as doctor
+from bot.cli.main import main
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.log.reader import LedgerReader
@@ -185,3 +186,13 @@ def test_doctor_warns_when_github_delivery_list_cannot_be_fetched(history: Ledge
     (found,) = deliveries.compare_deliveries_with_log(lambda *_: answer, APP_ID, history, State())
 
     assert str(found).startswith("warn   deliveries: cannot be checked, so some may be missing")
+
+
+def test_doctor_says_once_that_nothing_is_set_up(tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.chdir(tmp_path)
+
+    assert main(["doctor"], {"HOME": str(tmp_path)}) == 1
+
+    printed = capsys.readouterr().out
+    assert printed.startswith("wrong  ecos is not set up")
+    assert printed.count("wrong") == 1
