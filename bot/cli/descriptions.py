@@ -73,10 +73,10 @@ DESCRIPTIONS = {
         concerned, proposes new issues, or replies.
     """,
     "plan": """
-        List the open pull requests of the plan ITEM in the order in which they can merge.
+        Show where the plan ITEM is, what to do next, and which of its issues need a look.
 
-        Below the list, it shows what each pull request brings, and what the plan still lacks. If ITEM is a pull
-        request, it lists the pull requests around that one.
+        The pull requests are listed in the order in which they can merge. If ITEM is a pull request, they are those
+        around that one. A pipe gets the whole review.
     """,
     "track": """
         Make the issue ITEM a master issue.

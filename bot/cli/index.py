@@ -100,7 +100,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             COMMENT_COMMANDS_MODULE,
             ("'web#8'", "'web#8' round half to even"),
         ),
-        Entry("plan", "List a plan's pull requests in merge order", COMMENT_COMMANDS_MODULE, ("'api#12'",)),
+        Entry("plan", "Review a plan's work, in merge order", COMMENT_COMMANDS_MODULE, ("'api#12'", "'api#12' --all")),
         Entry("drop", "Take one issue's work out of its pull request", "plans", ("'web#7'",)),
         Entry(
             "merge",

@@ -22,7 +22,10 @@ keep a shell from taking `#` for the start of a comment. [Concepts](../concepts.
 
 [Commands](commands.md) has the commands that you write in comments on GitHub, and says [which bot a command on
 the terminal talks to](commands.md#on-the-terminal). [Scripts](scripts.md) has the exit codes and the JSON.
+
+A command whose usage ends with `[--json]` can print its result as one JSON object.
 """
+_USUAL_JSON_OPTION = ("--json", "Print the result as one JSON object.")
 _CODE_SPAN = re.compile(r"(`[^`]*`)")
 _OPTION_NAME = re.compile(r"(?<![\w-])--[a-z][a-z-]*")
 _MANUAL_PATH = re.compile(r"docs/([\w/-]+\.md(?:#[\w-]+)?)")
@@ -68,22 +71,21 @@ def _render_contents() -> str:
 def _render_command(entry: Entry, context: click.Context) -> Iterator[str]:
     command, path = context.command, context.command_path
     yield f"{'#' * (len(path.split()) + 1)} {path}"
-    yield f"`{' '.join((path, *command.collect_usage_pieces(context)))}`"
+    records = (option.get_help_record(context) for option in command.params if isinstance(option, click.Option))
+    options = [*filter(None, records)]
+    usage = [path, *(piece for piece in command.collect_usage_pieces(context) if piece != "[OPTIONS]")]
+    if _USUAL_JSON_OPTION in options:
+        options.remove(_USUAL_JSON_OPTION)
+        usage.append("[--json]")
+    yield f"`{' '.join(usage)}`"
     for paragraph in inspect.cleandoc(command.help or "").split("\n\n"):
         if paragraph.startswith("\b\n"):  # Click's mark for lines that stay as they are.
             yield "```text\n" + paragraph.removeprefix("\b\n") + "\n```"
         else:
             yield _format_prose(paragraph)
-    if option_rows := [*_render_option_rows(context)]:
-        yield "\n".join(("| option | meaning |", "|---|---|", *option_rows))
+    if options:
+        yield "\n".join(f"- `{name}`: {_format_prose(meaning)}" for name, meaning in options)
     yield "\n".join(("```sh", *list_examples(entry, context), "```"))
-
-
-def _render_option_rows(context: click.Context) -> Iterator[str]:
-    for parameter in context.command.params:
-        if isinstance(parameter, click.Option) and (record := parameter.get_help_record(context)):
-            cells = (f"`{record[0]}`", _format_prose(record[1]))
-            yield "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
 
 
 def _format_prose(text: str) -> str:

@@ -19,6 +19,10 @@ _STATUS_STYLES = {
     "in review": "blue",
     "in progress": "yellow",
     "ready": "green",
+    "nothing found": "green",
+    "not checked": "yellow",
+    "worth a look": "red",
+    "needs you": "red",
 }
 _ITEM_REFERENCE = re.compile(r"(?:[\w.-]+/)?[\w.-]+#[0-9]+")
 _DETAILS_TAGS = re.compile(r"^<details>\s*<summary>(.*?)</summary>|^</details>", re.MULTILINE)
@@ -50,6 +54,13 @@ def print_markdown(text: str) -> None:
         lambda matched: f"`{shell_join((get_program_name(), *matched[1].split()))}`", without_html
     )
     create_console().print(Markdown(with_shell_hints, code_theme="ansi_dark"))
+
+
+def print_highlighted(words: str, code_pattern: re.Pattern[str], *, bold: bool) -> None:
+    """Print ``words`` with their own line breaks, and each match of ``code_pattern`` in the colour of code."""
+    text = Text(words, "bold" if bold else "")
+    text.highlight_regex(code_pattern.pattern, "markdown.code")
+    create_console().print(text, soft_wrap=True)
 
 
 def build_cell(words: str | None, url: str | None = None) -> Text:

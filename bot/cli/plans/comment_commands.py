@@ -14,10 +14,12 @@ import click
 
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.client.service import fetch_bot_report
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.output.summary import build_all_option, is_read_by_person
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.terminal import json_option, pass_environment
@@ -96,9 +98,11 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
         execute = send_to_bot if spec.acting else _answer_from_ledger
         reply = execute(environment, line)
+        if reply is None:
+            return 0
         if spec.name == "repair" and reply["ok"] and not reply["message"]:
             reply["message"] = _REPAIR_CONFIRMATION
-        code = show_and_get_exit_code(reply, _show_answer)
+        code = show_and_get_exit_code(reply, partial(_show_answer, environment))
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(UNQUOTED_ITEM_HINT, err=True)
         return code
@@ -117,6 +121,8 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         approve_draft = partial(approval.approve_draft, run)
         command.callback = pass_environment(partial(workflow_approval.approve_workflows_or_draft, approve_draft))
         command.params += (approval.TOGETHER_OPTION, *workflow_approval.OPTIONS)
+    if spec.name == "plan":
+        command.params.append(build_all_option("Also show the commits, tests and reviews, or a proposal's texts."))
     if spec.name == "split":
         from bot.cli.plans import split_command  # noqa: PLC0415 no other command needs it
 
@@ -156,14 +162,14 @@ def _format_usage(spec: CommandSpec[Any]) -> str:
     return _PLACEHOLDER.sub(lambda placeholder: placeholder[1].upper(), arguments)
 
 
-def _show_answer(reply: CommandReply) -> None:
-    show_reply(reply)
+def _show_answer(environment: Mapping[str, str], reply: CommandReply) -> None:
+    show_reply(environment, reply)
     if "review" in reply:
         show_review(reply["review"])
 
 
-def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply:
-    """Answer a read-only command from the ledger, without the running bot."""
+def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply | None:
+    """Answer a read-only command from the ledger, without the running bot. Return None if the answer is printed."""
     with open_ledger_view_or_empty(environment) as ledger:
         app = get_app_or_default(ledger.state)
         parsed = parse_terminal_command(words, name_lookup.get_thread_grammar(ledger.state, app, None))
@@ -180,8 +186,14 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
         review = None
         if isinstance(message, PlanShown):
-            review, prediction = fetch_current_review(message.item, audience, environment)
+            report = fetch_bot_report(environment)
+            review, prediction = fetch_current_review(message.item, audience, report, environment)
             message = PlanShown(message.item, prediction)
+            if is_read_by_person():
+                from bot.cli.plans.plan_summary import PlanSummary  # noqa: PLC0415 no other command needs it
+
+                PlanSummary(message, review, ledger, report).show(environment)
+                return None
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value

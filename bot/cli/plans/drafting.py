@@ -15,8 +15,10 @@ from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, strip_github_markup, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
+from bot.cli.output.summary import is_read_by_person
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_address import describe_proposal_address
+from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.command import Command, CommandMistake
@@ -80,7 +82,7 @@ def send_to_running_bot(environment: Mapping[str, str], words: Sequence[str]) ->
     return reply
 
 
-def show_reply(reply: CommandReply) -> None:
+def show_reply(environment: Mapping[str, str], reply: CommandReply) -> None:
     if "draft" not in reply:
         text = reply["message"] or "Done."  # In a thread, a reaction says that.
         show_markdown(text.replace(". `/ecos drafts`", f". `{get_program_name()} drafts`"))
@@ -88,7 +90,24 @@ def show_reply(reply: CommandReply) -> None:
         print_safe_text(reply["message"], err=True)
     else:
         print_safe_text("")
-        show_draft(f"{reply.get('text', '')}\n\n{reply['message']}")
+        _show_written_draft(environment, reply)
+
+
+def _show_written_draft(environment: Mapping[str, str], reply: CommandReply) -> None:
+    name = reply["draft"]
+    text = reply.get("text", "")
+    if is_read_by_person() and can_summarize_proposal(text) and (plan := _name_plan_of_draft(environment, name)):
+        how_to_approve = _describe_outcome(BibliographyCheckOutcome.PROPOSED, name)
+        show_proposal_summary(text, plan=plan, draft=name, closing=reply["message"].removesuffix(how_to_approve))
+    else:
+        show_draft(f"{text}\n\n{reply['message']}")
+
+
+def _name_plan_of_draft(environment: Mapping[str, str], name: str) -> str | None:
+    """Return the short name of the issue for which the draft ``name`` is, if that draft is still open."""
+    with open_ledger_view(environment) as ledger:
+        draft = OPEN_DRAFTS.of(ledger.state).get(DraftId(name))
+        return str(ledger.build_audience().render_short_name(draft.item)) if draft else None
 
 
 def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = "") -> CommandReply:
@@ -304,5 +323,5 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     message = _describe_outcome(report.outcome, draft)
     reply |= {"ok": report.complete, "message": message, "draft": draft, "text": text}
     if not wants_json():
-        show_reply(reply)
+        show_reply(environment, reply)
     return reply

@@ -23,10 +23,21 @@ def show_draft(text: str) -> None:
     """Print the text of a draft of any kind. A split gets a table of its issues, followed by their bodies."""
     proposal = comment.parse_proposal(text)
     checklist = _ISSUE_CHECKLIST.search(text)
-    issues = sorted((*proposal.issues, *proposal.unticked_issues), key=lambda issue: int(issue.key[1:]))
-    if checklist is None or not issues:
+    if checklist is None or not list_issues_by_key(proposal):
         _show_markdown_part(text)
         return
+    _show_markdown_part(text[: checklist.start()])
+    print_safe_text("")
+    show_issue_table(proposal)
+    print_safe_text("")
+    _show_markdown_part(_strip_repetitions(text[checklist.end() :].lstrip()))
+
+
+def list_issues_by_key(proposal: comment.Read) -> list[comment.WrittenIssue]:
+    return sorted((*proposal.issues, *proposal.unticked_issues), key=lambda issue: int(issue.key[1:]))
+
+
+def show_issue_table(proposal: comment.Read) -> None:
     rows = [
         (
             f"{issue.key} (not ticked)" if issue.key in proposal.unticked else issue.key,
@@ -34,13 +45,9 @@ def show_draft(text: str) -> None:
             ", ".join(issue.needs),
             collapse_whitespace(issue.title),
         )
-        for issue in issues
+        for issue in list_issues_by_key(proposal)
     ]
-    _show_markdown_part(text[: checklist.start()])
-    print_safe_text("")
     show_table(("key", "repository", "waits for", "title"), rows)
-    print_safe_text("")
-    _show_markdown_part(_strip_repetitions(text[checklist.end() :].lstrip()))
 
 
 def _strip_repetitions(details: str) -> str:

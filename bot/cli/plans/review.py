@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from bot.cli.client.remote import call_as_operator
-from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.plans.conversation import format_conversation
 from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_finding
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
@@ -32,6 +33,7 @@ from bot.features.merging.selection import MAX_UNPACED_PULLS
 from bot.features.runs.verdicts.rule import Verdict
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
@@ -43,10 +45,9 @@ CHECKS_TIMEOUT_SECONDS = 15
 
 
 def fetch_current_review(
-    item: IssueId, audience: Audience, environment: Mapping[str, str]
+    item: IssueId, audience: Audience, report: BotReport, environment: Mapping[str, str]
 ) -> tuple[Review, MergePrediction | None]:
     """Describe the review of ``item``. A running bot asks GitHub for its checks, and predicts its merge."""
-    report = fetch_bot_report(environment)
     describe = partial(describe_review, item, audience, audience.language, read_live_facts(report))
     review = describe()
     if report is STOPPED_BOT_REPORT or len(review.pull_requests) > MAX_UNPACED_PULLS:
@@ -73,7 +74,8 @@ def fetch_current_review(
 def show_review(document: object) -> None:
     """Print the JSON of a ``Review``: what is doubtful, each pull request, and the work that is missing."""
     review = from_plain(Review, document)
-    _show_doubts(review)
+    for text in describe_doubts(review):
+        print_safe_text(text)
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
     for pull in pulls.values():
@@ -83,44 +85,43 @@ def show_review(document: object) -> None:
     _show_work_left_out(review)
 
 
-def _show_doubts(review: Review) -> None:
+def describe_doubts(review: Review) -> Iterator[str]:
     for harm in review.harmed_branches:
-        print_safe_text(f"\n{harm}")
+        yield f"\n{harm}"
     for users in review.outside_users:
-        print_safe_text(f"\nWarning: {users.item.name} {users.words}")
-    for line in format_conversation(review.conversation):
-        print_safe_text(line)
+        yield f"\nWarning: {users.item.name} {users.words}"
+    yield from format_conversation(review.conversation)
     for wish in review.wishes:
-        print_safe_text(f"\nA wish of {wish.by}: {' '.join(wish.text.split())}\n  {wish.outcome}")
+        yield f"\nA wish of {wish.by}: {' '.join(wish.text.split())}\n  {wish.outcome}"
         if wish.planner_reply:
-            print_safe_text(f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}")
+            yield f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}"
     if review.plan_review:
-        print_safe_text("\n".join(("", *format_plan_review(review.plan_review))))
-    _show_verdicts(review, Verdict.WORTH_A_LOOK)
+        yield "\n".join(("", *format_plan_review(review.plan_review)))
+    yield from _describe_verdicts(review, Verdict.WORTH_A_LOOK)
     if review.decisions:
-        print_safe_text("\nDecisions to review, in the agents' own words:")
+        yield "\nDecisions to review, in the agents' own words:"
     for decision in review.decisions:
-        print_safe_text(f"  {decision.item.name} > {decision.agent_decision}")
+        yield f"  {decision.item.name} > {decision.agent_decision}"
     if review.unchanged:
-        print_safe_text("\nNo change needed, say the agents. Confirm each before you merge:")
+        yield "\nNo change needed, say the agents. Confirm each before you merge:"
     for issue in review.unchanged:
-        print_safe_text("\n".join(_describe_unchanged_issue(issue)))
-    _show_verdicts(review, Verdict.NOT_CHECKED)
+        yield "\n".join(_describe_unchanged_issue(issue))
+    yield from _describe_verdicts(review, Verdict.NOT_CHECKED)
     if not review.conversation.is_complete:
-        print_safe_text("\nGitHub could not be asked for all comments, so some may have reached no agent.")
+        yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
 
 
-def _show_verdicts(review: Review, result: Verdict) -> None:
+def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
     rows = [row for row in review.verdicts if row.verdict.result is result]
     if rows:
-        print_safe_text(f"\n{rows[0].verdict.words.capitalize()}:")
+        yield f"\n{rows[0].verdict.words.capitalize()}:"
     for group in group_verdicts(rows):
         for alike in group.issues:
             if len(alike) == 1:
-                print_safe_text(f"  {_format_item(alike[0].item)}, in {alike[0].pull_request.name}")
+                yield f"  {_format_item(alike[0].item)}, in {alike[0].pull_request.name}"
             else:
-                print_safe_text(f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}")
-        print_safe_text("\n".join(format_reasons(group.verdict)))
+                yield f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}"
+        yield "\n".join(format_reasons(group.verdict))
 
 
 def _show_work_left_out(review: Review) -> None:
@@ -159,14 +160,19 @@ def _describe_unchanged_issue(issue: UnchangedIssue) -> Iterator[str]:
 def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
     first = pulls[0].item
     yield f"The same diff in {len(pulls)} pull requests: {', '.join(pull.item.name for pull in pulls)}"
-    yield f"  Read it once: {first.url.rsplit('/', 2)[0]}/pull/{first.number}/files"
+    yield f"  Read it once: {format_diff_address(first)}"
     yield from describe_shared_lines({pull.item.name: [*_list_facts(pull)] for pull in pulls})
-    yield f'  `ecos plan "{first.name}"` shows one of them in full.'
+    option = " --all" if is_stdout_terminal() else ""
+    yield f'  `ecos plan "{first.name}"{option}` shows one of them in full.'
+
+
+def format_diff_address(pull: NamedItem) -> str:
+    return f"{pull.url.rsplit('/', 2)[0]}/pull/{pull.number}/files"
 
 
 def _list_facts(pull: PullReview) -> Iterator[str]:
     """Yield what may differ between pull requests with the same diff, each as a line that can stand alone."""
-    yield from map(str.strip, _describe_state(pull))
+    yield from map(str.strip, _describe_checks_and_state(pull))
     for issue in pull.issues:
         yield f"Verdict: {issue.verdict.words}"
         for delivery in issue.deliveries:
@@ -180,7 +186,7 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
 
 def _describe_pull(pull: PullReview) -> Iterator[str]:
     yield f"{_format_item(pull.item)}, by {pull.by}"
-    yield from _describe_state(pull)
+    yield from _describe_checks_and_state(pull)
     for issue in pull.issues:
         yield from _describe_issue(issue)
     yield from _describe_later_tests(pull)
@@ -188,8 +194,13 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
         yield f"  {pull.test_gap}"
 
 
-def _describe_state(pull: PullReview) -> Iterator[str]:
-    yield f"  Checks: {_describe_checks(pull.checks)}"
+def _describe_checks_and_state(pull: PullReview) -> Iterator[str]:
+    yield f"  Checks: {describe_checks(pull.checks)}"
+    yield from describe_pull_state(pull)
+
+
+def describe_pull_state(pull: PullReview) -> Iterator[str]:
+    """Yield the lines on its merge, its pins, and what is unfinished about it."""
     if pull.merge:
         yield f"  {_describe_merge(pull.merge, pull.item.name)}"
     if pull.pins and not (pull.merge and pull.merge.words in pull.pins.words):
@@ -244,7 +255,7 @@ def _describe_merge(merge: MergeProgress, name: str) -> str:
     return f"The merge that {by} asked for has stopped: {name} {merge.words}"
 
 
-def _describe_checks(checks: CheckSummary) -> str:
+def describe_checks(checks: CheckSummary) -> str:
     results = [f"{failure.name or 'a check'} failed" for failure in checks.failed]
     results += (f"{name} is running" for name in checks.running)
     results += (f"{name} was skipped" for name in checks.skipped)

@@ -1,10 +1,12 @@
 """Lets ``ecos split`` take a sentence or a plan file in place of an item."""
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 
 import click
 
 from bot.cli.operations import show_and_get_exit_code
+from bot.cli.output.summary import build_all_option
 from bot.cli.plans.drafting import parse_command_words, show_reply
 from bot.cli.plans.file_argument import is_file_argument, refuse_mistyped_name
 from bot.cli.plans.sentence_argument import is_sentence_argument
@@ -45,6 +47,7 @@ OPTIONS = (
         default="",
         help="Propose the same issue for each repository, and let this script do them in place of an agent.",
     ),
+    build_all_option("Also show the text of each proposed issue."),
 )
 _WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
   ecos split "add dark mode to web and api"
@@ -77,7 +80,7 @@ def run_split(
     is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
     if not options.is_plan and (agent or not is_item):
         _require_only_sentence(words, agent)
-        return show_and_get_exit_code(split_sentence(environment, words, options), show_reply)
+        return show_and_get_exit_code(split_sentence(environment, words, options), partial(show_reply, environment))
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
     if options.agent not in ("", NO_AGENT):
@@ -101,7 +104,7 @@ def run_split(
         choice = ("--repository", ",".join(options.repositories)) if options.repositories else ()
         return split_item(environment, (*words, *choice, *options.last_words))
     _refuse_unknown_options(words[1:])
-    return show_and_get_exit_code(split(environment, words, options), show_reply)
+    return show_and_get_exit_code(split(environment, words, options), partial(show_reply, environment))
 
 
 def _require_only_sentence(words: Sequence[str], agent: str) -> None:

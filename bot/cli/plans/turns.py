@@ -1,5 +1,6 @@
 """Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos status`` and ``ecos why``."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import TypedDict
 
@@ -45,10 +46,15 @@ def list_turn_rows(ledger: LedgerView, report: BotReport | None, item: IssueId) 
 
 
 def print_turns(rows: list[TurnRow]) -> None:
-    """Print one line for each cause, those of a person first. The status says already what is blocked."""
+    for line in describe_turns(rows):
+        print_safe_text(line)
+
+
+def describe_turns(rows: list[TurnRow]) -> Iterator[str]:
+    """Yield one line for each cause, those of a person first. The status says already what is blocked."""
     persons_first = sorted(rows, key=lambda row: row["who"] is not Mover.PERSON)
     for cause in dict.fromkeys(row["cause"] for row in persons_first):
         first, *others = (row for row in rows if row["cause"] is cause)
         if cause is not TurnCause.BLOCKED:
             more = f" {len(others)} more like this." if others else ""
-            print_safe_text(collapse_whitespace(first["text"]) + more)
+            yield collapse_whitespace(first["text"]) + more

@@ -163,7 +163,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
         render_outside_users(with_users, audience).strip(),
         *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
-        *(_render_partly_merged_cycle(path, audience) for path in order.halves),
+        *(render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",
         _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
     )
@@ -237,7 +237,7 @@ def _render_cycle_path(path: ItemPath, audience: Audience) -> Markdown:
     return Markdown(" → ").join([*map(audience.render_item_link, path[:MAX_NAMES_PER_SENTENCE]), *ellipsis_suffix])
 
 
-def _render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
+def render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
     """Render the items of a partly merged cycle that are still open, in merge order.
 
     That is the reverse of ``path``, on which each item needs the next one.

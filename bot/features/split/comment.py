@@ -204,6 +204,20 @@ def extract_issue_remarks(text: str) -> dict[str, str]:
     return remarks
 
 
+def extract_notes(text: str) -> Iterator[str]:
+    """Yield the lines of a proposal that are neither code nor an issue's checkbox, heading or remark."""
+    is_under_key = False
+    for piece in _split_lines_and_code_blocks(text):
+        if isinstance(piece, list):
+            is_under_key = False
+            continue
+        if heading := _HEADING.match(piece):
+            is_under_key = bool(_ISSUE_KEY.match(heading[1]))
+        box = _CHECKLIST_LINE.match(piece)
+        if not (is_under_key or (box and _ISSUE_ROW.match(box[2]))):
+            yield piece
+
+
 def are_passages_readable(value: str) -> bool:
     """Return whether ``value`` has only line numbers and ranges of them, separated by commas."""
     return all(map(_PASSAGE.fullmatch, filter(None, map(str.strip, value.split(",")))))

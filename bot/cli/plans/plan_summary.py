@@ -1,0 +1,206 @@
+"""Prints ``ecos plan`` for a person: where the plan is, the next step, a line for each issue, and all doubts."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from bot.cli.client.ledger import LedgerView
+from bot.cli.output.formatting import collapse_whitespace, format_count, strip_github_markup
+from bot.cli.output.markdown import show_markdown, show_table
+from bot.cli.output.summary import print_wrapped, quote_command, wants_all
+from bot.cli.plans.proposal_address import describe_proposal_address
+from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
+from bot.cli.plans.review import describe_checks, describe_doubts, describe_pull_state, format_diff_address, show_review
+from bot.cli.plans.stage import find_stage, format_headline
+from bot.cli.plans.turns import describe_turns, list_turn_rows
+from bot.features.awareness.stage.position import PlanCondition
+from bot.features.awareness.stage.usage import sum_plan_usage
+from bot.features.checks.issue_review import name_item
+from bot.features.checks.plan import PlanShown, render_partly_merged_cycle
+from bot.features.checks.plan_comment.evidence import PlanEvidence
+from bot.features.checks.review_data import MissingIssue, PullReview, Review
+from bot.features.checks.review_groups import keep_doubts
+from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.features.merging.prediction import predict_from_state
+from bot.features.merging.prediction_texts import explain_order
+from bot.features.runs.turn import Mover, TurnCause
+from bot.features.runs.verdicts.rule import Verdict
+from bot.orchestrator.say import replies
+from bot.orchestrator.why.bot_report import BotReport
+from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.merges import MergeStage
+from bot.text.equal_diffs import group_equal
+from bot.work.plan import find_contained_work
+from bot.work.reasons import WorkStatus
+
+_CAUSES_SHOWN_ELSEWHERE = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.MERGING, TurnCause.NO_CHANGE)
+_STATUSES_WITH_REASONS = (WorkStatus.BLOCKED.value, WorkStatus.ON_HOLD.value)
+
+
+class PlanSummary:
+    """Lays out the review of one plan, issue or pull request. It judges nothing itself."""
+
+    def __init__(self, message: PlanShown, review: Review, ledger: LedgerView, report: BotReport) -> None:
+        self._message = message
+        self._item = message.item
+        self._name = review.item.name
+        self._review = review
+        self._audience = ledger.build_audience()
+        self._stage = find_stage(ledger, report, self._item)
+        self._turns = list_turn_rows(ledger, report, self._item)
+        prediction = message.prediction or predict_from_state(self._item, self._audience)
+        self._explained = explain_order(self._item, prediction, self._audience, self._audience.language)
+
+    def show(self, environment: Mapping[str, str]) -> None:
+        """Print the plan's open proposals, and its work. With ``--all``, that is the whole review."""
+        has_proposal = self._show_proposals(environment)
+        rows = [*self._list_open_rows(), *self._list_ended_rows()]
+        if has_proposal and not rows:
+            return
+        title = f"{self._name} {collapse_whitespace(self._review.item.title)}"
+        print_wrapped([f"\n{title}" if has_proposal else title], bold=True)
+        print_wrapped([*self._describe_answer(), *self._describe_next_steps()])
+        if wants_all():
+            print_wrapped([""])
+            show_markdown(replies.render_reply((self._message,), self._audience))
+            show_review(self._review)
+            return
+        rows += (("", "", "no issue yet", line) for line in self._review.lines_without_issue)
+        if rows:
+            print_wrapped([""])
+            show_table(("issue", "pull request", "state", "title"), rows)
+        print_wrapped([*describe_doubts(_keep_only_doubts(self._review)), *self._describe_pulls()])
+        if self._review.pull_requests:
+            print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
+
+    def _show_proposals(self, environment: Mapping[str, str]) -> bool:
+        """Print the splits that await an approval, and return whether there is one."""
+        state = self._audience.state
+        has_proposal = False
+        for draft in list_open_drafts(self._item, state, DraftPurpose.SPLIT):
+            body = OPEN_DRAFTS.of(state)[draft].body
+            text = body and self._audience.words(body)
+            if text and can_summarize_proposal(text):
+                address = describe_proposal_address(environment, draft)
+                show_proposal_summary(text, plan=self._name, draft=draft, closing=address)
+                has_proposal = True
+        return has_proposal
+
+    def _describe_answer(self) -> Iterator[str]:
+        if self._stage:
+            yield format_headline(self._stage, sum_plan_usage(self._item, self._audience.work))
+        if total := len(self._review.pull_requests):
+            doubts = strip_github_markup(PlanEvidence(self._item, self._audience).summarize_doubts())
+            free = len(self._explained.order.free)
+            yield collapse_whitespace(f"{free} of {format_count(total, 'pull request')} can merge. {doubts}")
+        elif not self._stage:
+            yield "It has no open pull request."
+
+    def _describe_next_steps(self) -> Iterator[str]:
+        """Yield the turns of a person, or else what moves next. Once the work is handed in, say how to merge it."""
+        condition = self._stage.condition if self._stage else None
+        merge = quote_command("merge", self._name)
+        turns = [row for row in self._turns if row["cause"] not in _CAUSES_SHOWN_ELSEWHERE]
+        if condition is PlanCondition.MERGED:
+            yield from describe_turns([row for row in turns if row["cause"] is not TurnCause.NOT_CLOSED])
+            if self._audience.is_open(self._item):
+                yield f"Next: {merge} offers to close the plan."
+            return
+        own_turns = [row for row in turns if row["who"] is Mover.PERSON]
+        yield from describe_turns(own_turns)
+        if any(pull.merge and pull.merge.stage == MergeStage.WAITING for pull in self._review.pull_requests):
+            yield f"The merge is requested. {quote_command('merge', self._name, '--cancel')} stops it."
+        elif self._explained.order.free and condition in (None, PlanCondition.REVIEW):
+            yield from self._describe_review_steps(merge)
+        elif self._stage and self._stage.is_held and not own_turns:
+            yield f"Next: {quote_command('brief')} says what needs you."
+        elif not own_turns:
+            yield next(describe_turns(turns), f"Next: {quote_command('status', self._name)} shows how far it is.")
+
+    def _describe_review_steps(self, merge: str) -> Iterator[str]:
+        doubtful = [row for row in self._review.verdicts if row.verdict.result is Verdict.WORTH_A_LOOK]
+        if doubtful:
+            yield f"Next: ask for a change with {quote_command('repair', doubtful[0].item.name, 'TEXT')},"
+            yield f"      or accept the work with {merge}"
+        else:
+            yield f"Next: review the work, then run {merge}"
+
+    def _list_open_rows(self) -> Iterator[tuple[str, str, str, str]]:
+        """Yield a row for each open issue: those with a pull request first, in merge order."""
+        for pull in self._review.pull_requests:
+            name = f"{pull.item.name} (held)" if pull.stopped else pull.item.name
+            yield from ((issue.item.name, name, issue.verdict.words, issue.item.title) for issue in pull.issues)
+            if not pull.issues:
+                yield "", name, "", pull.item.title
+        for unchanged in self._review.unchanged:
+            yield unchanged.item.name, "", "needs you", unchanged.item.title
+        for missing in self._review.missing:
+            yield missing.item.name, "", _describe_missing_issue(missing), missing.item.title
+
+    def _list_ended_rows(self) -> Iterator[tuple[str, str, str, str]]:
+        """List the work that has ended. A plan of people may have years of it, so only its dropped work is listed."""
+        work = self._audience.work
+        contained = find_contained_work(self._item, work) if self._stage else ()
+        closed = (item for item in contained if not work.is_open(item))
+        states = {name_item(item, self._audience): work.explain_status(item).status.value for item in closed}
+        states |= dict.fromkeys(self._review.dropped, "dropped")
+        states |= {issue.item: "needed no change" for issue in self._review.needed_no_change}
+        return ((item.name, "", state, item.title) for item, state in states.items())
+
+    def _describe_pulls(self) -> Iterator[str]:
+        """Yield what holds each pull request or changes with its merge, once for all that share it."""
+        audience = self._audience
+        remarks = {name_item(pull, audience): words for pull, words in self._explained.remarks.items()}
+        notes = {
+            pull.item.name: tuple(_describe_pull(pull, strip_github_markup(remarks.get(pull.item, ""))))
+            for pull in self._review.pull_requests
+        }
+        for names in group_equal(filter(notes.get, notes), notes.get):
+            yield f"\nPull request{'s' if names[1:] else ''} {', '.join(names)}:"
+            yield from notes[names[0]]
+        for path in self._explained.order.halves:
+            yield f"\n{strip_github_markup(render_partly_merged_cycle(path, audience))}"
+        for group in self._review.equal_diffs:
+            yield f"\nThe same diff in {len(group)} pull requests: {', '.join(pull.name for pull in group)}"
+            yield f"  Read it once: {format_diff_address(group[0])}"
+
+
+def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:
+    """Yield the lines about ``pull``, which are none if it simply merges. ``remark`` says what holds it."""
+    is_requested = pull.merge and pull.merge.stage == MergeStage.WAITING
+    if (hold := remark or pull.left_out) and not is_requested:
+        yield f"  It {hold}"
+    if pull.stopped and pull.waits_for:
+        yield f"  It waits for {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."
+    if pull.unknown_dependencies:
+        yield f"  ecos cannot read {pull.unknown_dependencies} of its dependencies."
+    checks = pull.checks
+    if checks.failed or checks.running or checks.skipped or checks.missing or checks.is_unstable:
+        yield f"  Checks: {describe_checks(checks)}"
+    yield from describe_pull_state(pull)
+    # Any other verdict gives the gap as a reason.
+    if pull.test_gap and all(issue.verdict.result is Verdict.NOTHING_FOUND for issue in pull.issues):
+        yield f"  {pull.test_gap}"
+
+
+def _describe_missing_issue(issue: MissingIssue) -> str:
+    if issue.turn and issue.turn["who"] == Mover.PERSON.value and not issue.has_unread_pull:
+        return "needs you"
+    return "; ".join(issue.reasons) if issue.reasons and issue.status in _STATUSES_WITH_REASONS else issue.status
+
+
+def _keep_only_doubts(review: Review) -> Review:
+    """Return ``review`` without the remarks that lower no verdict, and without a plan's review that found nothing."""
+    plan_review = review.plan_review
+    covers_all = plan_review and not plan_review.is_outdated and len(plan_review.heads) >= len(review.pull_requests)
+    if plan_review and covers_all and plan_review.status == "nothing-found":
+        plan_review = None
+    # The running bot may know a pull request that is newer than this view of the ledger.
+    pulls = {pull.item for pull in review.pull_requests}
+    has_all_comments = review.conversation.is_complete or not review.pull_requests
+    return replace(
+        review,
+        verdicts=[replace(row, verdict=keep_doubts(row.verdict)) for row in review.verdicts],
+        plan_review=plan_review,
+        outside_users=[users for users in review.outside_users if users.item in pulls],
+        conversation=replace(review.conversation, is_complete=has_all_comments),
+    )

@@ -1,0 +1,83 @@
+"""Prints the proposal of a split for a person: how to approve it, a line for each issue, and ecos's notes."""
+
+import re
+from collections.abc import Iterator
+
+from bot.cli.output.formatting import format_count, quote_lines, strip_github_markup
+from bot.cli.output.summary import print_wrapped, quote_command, wants_all
+from bot.cli.plans.proposal_table import list_issues_by_key, show_issue_table
+from bot.features.split import comment
+from bot.features.split.names import split_repository_field
+from bot.features.split.texts import TEXTS
+from bot.vocabulary import Language
+
+_LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
+
+
+def can_summarize_proposal(text: str) -> bool:
+    """Return whether ``text`` proposes issues, and a table can show all of them."""
+    proposal = comment.parse_proposal(text)
+    return bool(list_issues_by_key(proposal)) and not proposal.unreadable
+
+
+def show_proposal_summary(text: str, *, plan: str, draft: str, closing: str) -> None:
+    """Print the proposal ``text``, and then the Markdown ``closing``. The issues' bodies need ``--all``."""
+    proposal = comment.parse_proposal(text)
+    count = sum(len(split_repository_field(issue.repository)) for issue in proposal.issues)
+    unticked = f", and {len(proposal.unticked)} not ticked" if proposal.unticked else ""
+    print_wrapped([f"Proposed for {plan}: {format_count(count, 'issue')}{unticked}"], bold=True)
+    step = "read the proposal" if count else "tick the issues that you want"
+    print_wrapped([f"Next: {step}, then run {quote_command('approve', draft)}", ""])
+    show_issue_table(proposal)
+    print_wrapped(["", *_describe_issues(proposal, text), *_describe_notes(text), ""])
+    if not wants_all():
+        print_wrapped([f"{quote_command('plan', plan, '--all')} shows the text of each issue."])
+    if any(str(TEXTS[language].how_to_wish()) in text for language in Language):
+        print_wrapped([f"{quote_command('split', plan, 'WISH')} has the proposal changed."])
+    print_wrapped(filter(None, strip_github_markup(closing).split("\n")))
+
+
+def _describe_issues(proposal: comment.Read, text: str) -> Iterator[str]:
+    """Yield why an issue is not ticked, and with ``--all`` the whole of each issue."""
+    remarks_by_key = comment.extract_issue_remarks(text)
+    for issue in list_issues_by_key(proposal):
+        remarks = [f"  {strip_github_markup(line)}" for line in remarks_by_key.get(issue.key, "").split("\n") if line]
+        if wants_all():
+            yield from (f"{issue.key} {issue.title}", *remarks, *_describe_content(issue), "")
+        elif remarks and issue.key in proposal.unticked:
+            yield from (f"{issue.key} {issue.title}", *remarks, "")
+
+
+def _describe_content(issue: comment.WrittenIssue) -> Iterator[str]:
+    yield f"  In: {issue.repository}"
+    if issue.skills:
+        yield f"  Skills: {', '.join(issue.skills)}"
+    if issue.script:
+        yield f"  Script: {issue.script}"
+    if issue.passages:
+        yield f"  Lines of the plan that it gets too: {', '.join(map(str, issue.passages))}"
+    yield quote_lines(issue.body, "  ")
+
+
+def _describe_notes(text: str) -> Iterator[str]:
+    """Yield who wrote the proposal, its warnings and its closing sections, as plain text."""
+    lines_for_github = {*_list_lines_for_github()}
+    for line in comment.extract_notes(text):
+        if line in lines_for_github:
+            continue
+        words = strip_github_markup(line)
+        if line.startswith("#"):
+            yield f"\n{words.lstrip('# ')}:"
+        elif entry := _LIST_ENTRY.fullmatch(words):
+            yield f"  {'(not ticked) ' if entry['tick'] == ' ' else ''}{entry['words']}"
+        elif words:
+            yield words
+
+
+def _list_lines_for_github() -> Iterator[str]:
+    for language in Language:
+        say = TEXTS[language]
+        yield f"## {say.title()}"
+        yield f"<sub>{say.graph_caption()}</sub>"
+        yield str(say.how_to_wish())
+        yield str(comment.render_editing_help(say, language))

@@ -1,0 +1,97 @@
+"""On a terminal, ``ecos plan`` and ``ecos split`` begin with the answer, and keep the rest behind ``--all``."""
+
+import json
+from contextlib import nullcontext
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.client.ledger import LedgerView
+from bot.cli.output.summary import wrap_line
+from bot.cli.plans.proposal_summary import show_proposal_summary
+from tests.dashboard.night_harness import WEAKENED, Work, play_night
+
+PROPOSAL = """## Proposed issues
+
+**Others can read N1.**
+
+- [x] N1 `Store cards`
+- [ ] N2 `Sell cards`
+
+### N1
+
+```text
+repository: api, web
+passages: 1
+
+A long body.
+```
+
+### N2
+
+Not ticked: [api\\#3](https://github.com/acme/api/issues/3) may be this work.
+
+```text
+repository: web
+needs: N1
+```
+
+### Missing dependencies
+
+- [x] D1 `api#4` waits for `api#3`
+"""
+
+
+@pytest.fixture
+def terminal(monkeypatch):
+    monkeypatch.setenv("COLUMNS", "80")
+    for module in ("summary", "markdown"):
+        monkeypatch.setattr(f"bot.cli.output.{module}.is_stdout_terminal", lambda: True)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("terminal")
+def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(ecos, monkeypatch):
+    night = play_night([Work("Sound"), replace(Work("Weak"), check=WEAKENED)])
+
+    def run_plan(*options):
+        ledger = nullcontext(LedgerView(night.history, night.state))
+        monkeypatch.setattr("bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger)
+        return ecos("plan", night.plan, *options).out
+
+    summary = run_plan()
+    opening = summary.partition("\n\n")[0]
+    assert "1 issue is worth a look." in opening
+    assert f"repair '{night.issues[1]}'" in opening
+    assert summary.count("Sound") == 1
+    assert "test_vat" in summary
+    assert "Test passed" not in summary
+    assert "Test passed" in run_plan("--all")
+    assert json.loads(run_plan("--json")).keys() == {"ok", "message", "review"}
+
+    night.end_checks("failure")
+    assert "tests failed" in run_plan()
+
+
+@pytest.mark.usefixtures("terminal")
+def test_proposal_keeps_its_warnings_and_loses_its_markup_and_bodies(capsys):
+    show_proposal_summary(PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
+
+    printed = capsys.readouterr().out
+    assert printed.startswith("Proposed for api#1: 2 issues, and 1 not ticked\nNext: ")
+    for kept in ("approve 1f0c7a2e", "Others can read N1.", "api#3 may be this work", "D1 `api#4` waits"):
+        assert kept in printed
+    for hidden in ("##", "**", "[x]", "```", "passages", "A long body"):
+        assert hidden not in printed
+
+
+@pytest.mark.parametrize(
+    ("line", "parts"),
+    [
+        ("  > It is done. Next: merge", ["  > It is done.", "  > Next: merge"]),
+        ("  api#1 > Done. Next: merge", ["  api#1 > Done.", "  > Next: merge"]),
+        ("Then run `ecos merge 12`.", ["Then run", "`ecos merge 12`."]),
+    ],
+)
+def test_wrapped_line_keeps_quotes_marked_and_commands_whole(line, parts):
+    assert [*wrap_line(line, 16)] == parts
