@@ -1,4 +1,8 @@
-"""``agents``: agents claim linked issues from the whole bot over HTTP, beside one ``UPDATE … RETURNING`` in SQLite."""
+"""``agents``: agents claim linked issues from the whole bot over HTTP, beside one ``UPDATE … RETURNING`` in SQLite.
+
+A paced claim's delay counts from when it was due, and includes new tries after a refused connection.
+The repositories are not adopted, so ecos writes no labels.
+"""
 
 import asyncio
 import tempfile

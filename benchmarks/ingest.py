@@ -1,4 +1,8 @@
-"""``ingest``: how many signed deliveries are accepted, how fast each is answered, and what one costs."""
+"""``ingest``: how many signed deliveries are accepted, how fast each is answered, and what one costs.
+
+Probot stores the whole body, and ecos what it has translated. Without ``make bench-peers`` and
+``ECOS_CONFORMANCE_DATA``, this runs in the development environment with a made-up payload, and gives other figures.
+"""
 
 import sqlite3
 import tempfile

@@ -1,4 +1,8 @@
-"""The programs that ecos is compared with, as installed by ``make bench-peers``."""
+"""The programs that ecos is compared with, as installed by ``make bench-peers``.
+
+If npm cannot download a build of better-sqlite3, it compiles one, which needs a C++ compiler and Node's headers.
+Set ``npm_config_nodedir=/usr`` if those are in ``/usr/include/node``.
+"""
 
 import json
 import shutil

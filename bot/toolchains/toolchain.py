@@ -248,7 +248,12 @@ class Toolchain(BasicToolchain):
 
     @abstractmethod
     def plan_moves(self, request: MoveRequest) -> PinMove:
-        """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once."""
+        """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once.
+
+        Each pin must reach exactly its target, even if a newer release exists, with install scripts off. In a trial,
+        a target may be a local build. The next set-up must find a new release, although the tool may have cached the
+        registry's list. For a pin that cannot move in this way, return a refusal.
+        """
 
     def is_set_up_by_users(self, files: ProjectFiles) -> bool:
         """Return whether an installer that takes this project from git first installs its dependencies in a clone."""

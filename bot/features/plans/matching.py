@@ -1,6 +1,8 @@
 """Logs which parts of a plan do the work of those entries that name no issue.
 
 Matching them takes the words of entries and titles, which the state does not have, so a worker compares them.
+
+Digests of single words would let the state compare them, but could be reversed after a text is erased.
 """
 
 from bot.orchestrator.decide.gather import GatherDependencies

@@ -5,6 +5,8 @@ what was published last. A queue is the string ``ecos:queue:NAME``.
 
 Even reads are scripts that may write. A Redis replica refuses those, so ecos never reads from a former
 primary.
+
+Entries have Redis's own ids. With the log's index as the id, one foreign ``XADD *`` would block the stream for good.
 """
 
 import asyncio

@@ -1,4 +1,7 @@
-"""Tries the moves of a pull request's pins with the real installer, before anything is merged. Nothing is pushed."""
+"""Tries the moves of a pull request's pins with the real installer, before anything is merged. Nothing is pushed.
+
+Each trial repeats the moves of its libraries, so it needs nothing that an earlier job left on one machine.
+"""
 
 import re
 from dataclasses import dataclass, replace
