@@ -3,7 +3,7 @@ mention items.
 
 It uses the lines of a :class:`MarkdownDocument`, so code, quotes and comments are left out, and the limits of
 ``reader`` apply. It never checks whether something is really done: a tick is a person's statement.
-docs/reference/plans.md has the rules with examples.
+docs/reference/plans.md has the main rules with examples.
 """
 
 import re

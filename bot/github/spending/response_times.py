@@ -1,5 +1,8 @@
 """Sums up how long GitHub took to answer within the last minute. That sum estimates the CPU time that GitHub limits.
 
+The sum leaves out the reads for agents' tools and the dashboard, and the requests of runners and other programs.
+When GitHub suddenly slows down, the requests that are already under way can exceed the limit.
+
 The module is sans-IO: time is passed in.
 """
 

@@ -28,7 +28,8 @@ async def write_assignee(task: WriteTask) -> WriteResult:
     """Send the call in ``task.plan``, which adds or removes one assignee.
 
     Before a removal, GitHub is asked who made the assignment, since its webhook may not have arrived yet. If
-    GitHub refuses to say, the assignment counts as ecos's own, as the state has it.
+    GitHub refuses to say, the assignment counts as ecos's own, as the state has it. GitHub has no conditional
+    removal, so a person's assignment that is too new for both the events and a webhook can still be removed.
     """
     call = task.plan
     assert isinstance(call, Call)
