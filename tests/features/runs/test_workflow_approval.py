@@ -200,3 +200,13 @@ def test_daily_limit_lets_only_the_approved_push_begin_and_gives_no_agent_time()
     assert harness.job().seconds_left == 0  # resumed
     harness.end(push, AgentAttemptEnding.LIMIT)
     assert harness.next().job is None
+
+
+def test_equal_hunks_at_other_lines_are_both_shown():
+    harness = open_two_repositories()
+    hold(harness)
+    hold(harness, build_diff().replace("-1 +1", "-40 +40"))
+    assert sorted("-40 +40" in diff.agent_diff for diff in harness.ask(ListWorkflowDiffs(harness.plan))) == [
+        False,
+        True,
+    ]

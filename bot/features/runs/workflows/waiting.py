@@ -8,7 +8,7 @@ from bot.features.runs.workflows.facts import ShownDiff
 from bot.frozen import dataclass
 from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.model import State
-from bot.text.equal_diffs import digest_diff, group_equal
+from bot.text.equal_diffs import group_equal
 from bot.vocabulary import IssueId, TextId
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
@@ -22,7 +22,6 @@ class EqualDiffs:
 
     issues: tuple[IssueId, ...]
     text: str
-    """The diff, with the line numbers of the first issue."""
 
 
 def list_waiting_issues(item: IssueId, work: WorkModel) -> list[IssueId]:
@@ -39,9 +38,10 @@ def list_waiting_issues(item: IssueId, work: WorkModel) -> list[IssueId]:
 def group_diffs(issues: Iterable[IssueId], state: State, get_text: Callable[[TextId], str | None]) -> list[EqualDiffs]:
     """Group the diffs of ``issues``, with those that differ first. An erased diff is left out."""
     rows = HELD_WORKFLOWS.of(state)
-    texts = {issue: text for issue in issues if (text := get_text(rows[issue].diff.text))}
-    groups = sorted(group_equal(texts, lambda issue: digest_diff(texts[issue])), key=len)
-    return [EqualDiffs(tuple(group), _BLOB_IDS.sub("", texts[group[0]]).removesuffix("\n")) for group in groups]
+    texts = {issue: _BLOB_IDS.sub("", text) for issue in issues if (text := get_text(rows[issue].diff.text))}
+    # Line numbers count here: the same lines elsewhere may belong to another job, with other secrets.
+    groups = sorted(group_equal(texts, texts.get), key=len)
+    return [EqualDiffs(tuple(group), texts[group[0]].removesuffix("\n")) for group in groups]
 
 
 def identify_diff(issue: IssueId, state: State) -> ShownDiff:
