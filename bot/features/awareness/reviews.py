@@ -100,18 +100,28 @@ def group_by_reviewed_item(pulls: Iterable[IssueId], finder: TurnFinder) -> dict
     Such a plan runs together, or has nothing left but the review of agents' pull requests.
     """
     work = finder.work
-    count_unfinished = cache(partial(count_unfinished_issues, work=work))
+    is_finished = cache(partial(_is_finished, finder=finder))
     groups = defaultdict[IssueId, list[IssueId]](list)
     for pull in pulls:
         plan = _find_joint_plan(pull, work)
         if plan is None and is_agent_pull(pull, work.state):
             issues = work.get_neighbours(pull).closes
             masters = work.masters.intersection(chain(*map(work.find_containing_items, issues)))
-            plan = min((master for master in masters if not count_unfinished(master)), default=None)
+            plan = min(filter(is_finished, masters), default=None)
         if plan is None or not work.sees(plan.repo) or not work.is_open(plan) or find_merge_request(pull, work.state):
             plan = pull
         groups[plan].append(pull)
     return groups
+
+
+def _is_finished(plan: IssueId, finder: TurnFinder) -> bool:
+    """Return whether all work of ``plan`` is handed in, and none of its pull requests is about to change."""
+    work = finder.work
+    if count_unfinished_issues(plan, work):
+        return False
+    turns = map(finder.find_turn, filter(work.is_open, find_contained_work(plan, work)))
+    at_open_pulls = (turn for turn in turns if turn.pull and work.is_open(turn.pull))
+    return not any(finder.puts_off_review(turn) for turn in at_open_pulls if turn.cause is not TurnCause.MERGING)
 
 
 def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:

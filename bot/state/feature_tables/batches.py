@@ -3,12 +3,14 @@
 ``features/split`` writes it.
 """
 
+from collections.abc import Iterator
+
 from bot.frozen import dataclass
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DraftId, Duration, Instant, IssueId
+from bot.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 
 MAX_TIME_TO_CLOSE = Duration(5 * 60_000)
 """After this time, an unchanged issue that is still open is left to a person."""
@@ -41,3 +43,12 @@ def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | Non
 def is_being_closed_unchanged(issue: IssueId, state: State, now: Instant) -> bool:
     report = find_accepted_no_change(issue, state)
     return report is not None and now - report.at < MAX_TIME_TO_CLOSE
+
+
+def iter_batch_starts(state: State) -> Iterator[tuple[InstallationId, Instant]]:
+    """Yield where and when each attempt of a batch began. The pacer counts each as the write of a pull request."""
+    for issue in BATCH_ISSUES.of(state):
+        run = AGENT_RUNS.of(state).get(issue)
+        repository = state.repositories.get(issue.repo)
+        if run and repository and repository.installation is not None:
+            yield from ((repository.installation, attempt.began) for attempt in run.attempts)

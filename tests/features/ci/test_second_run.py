@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import Language
 from tests.choice import mark_long_except
-from tests.features.awareness.needs_harness import find_turn
+from tests.features.awareness.needs_harness import find_turn, read_needs, read_stage
 from tests.features.ci.harness import list_reruns, read_brief
 from tests.features.claims.harness import MINUTE
 from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
@@ -65,8 +65,10 @@ def test_workflow_that_passes_its_second_run_needs_nobody(harness, finding):
     assert find_cause(harness) is TurnCause.CI
     assert harness.next().job is None
     assert read_brief(harness) == []
+    assert read_stage(harness).condition == "waiting"
 
     end_build(harness, "success")
+    assert read_stage(harness).condition == "review"
     assert find_cause(harness) is TurnCause.REVIEW
     assert count_reports(harness) == 0
 
@@ -172,3 +174,16 @@ def test_workflow_is_not_run_again_on_a_commit_that_an_unseen_push_has_replaced(
     harness.settle()
 
     assert list_reruns(harness) == []
+
+
+def test_plan_is_not_called_ready_while_one_of_its_pull_requests_has_a_second_run():
+    harness = start_polling(parts=2)
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.deliver(harness.job())
+    harness.deliver(harness.job(), NUMBER + 1)
+    end_build(harness, "failure")
+    find_nothing(harness, "no change")
+    assert not any(entry.pulls for entry in read_needs(harness))
+
+    end_build(harness, "success")
+    assert [len(entry.pulls) for entry in read_needs(harness) if entry.pulls] == [2]

@@ -24,7 +24,7 @@ from bot.record.draft import DraftAuthorKind
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.vocabulary import Language, RepoName
 from tests.dashboard.visitor import Visitor
-from tests.features.awareness.needs_harness import find_turn, read_needs, view
+from tests.features.awareness.needs_harness import find_turn, read_needs, read_stage, view
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.runs.batch_harness import BatchHarness
 from tests.features.runs.joint_harness import get_short_item_name
@@ -156,6 +156,32 @@ def test_batch_is_reviewed_without_a_failed_script_and_a_repository_that_keeps_f
         harness.end(harness.job(), AgentAttemptEnding.CLONE_FAILED)
 
     assert (harness.get_item_id(pull),) in [entry.pulls for entry in read_needs(harness)]
+    assert read_stage(harness).condition == "review"
+
+
+def test_batch_whose_runner_has_left_asks_for_a_runner_and_not_for_a_review():
+    harness = BatchHarness(2)
+    harness.approve()
+    harness.join(harness.job())
+    harness.wait(10 * MINUTE)
+
+    assert find_turn(harness, "shop-1#1").cause is TurnCause.NO_SCRIPT
+    assert not any(entry.pulls for entry in read_needs(harness))
+    assert read_stage(harness).condition == "stands-still"
+
+
+def test_restart_still_counts_the_pull_request_of_a_batch():
+    harness = BatchHarness(1)
+    harness.approve()
+    harness.job()
+    harness.settle()
+    harness.crash_and_restart()
+    harness.settle()
+
+    spent = sum(
+        row.most - row.left for row in harness.replica._pacer.list_allowances(harness.now) if "content" in row.limit
+    )
+    assert spent == sum(map(len, harness.state.write_times.values())) + 1
 
 
 def test_dashboard_gives_a_sentence_for_several_repositories_to_a_script():

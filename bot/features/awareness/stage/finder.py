@@ -162,12 +162,12 @@ class StageFinder:
             return merge
         if awaited := self._find_awaited_item(contained, turns):
             return proposal or PlanPosition(PlanCondition.AFTER_OTHER_WORK, counts, awaited=awaited)
-        movers = {turn.mover for turn in turns}
+        movers = {turn.mover for turn in turns if not counts.ready or self._turns.puts_off_review(turn)}
         if movers & {Mover.AGENT, Mover.RUNNER}:
             return PlanPosition(PlanCondition.AT_WORK, counts)
         if any(turn.cause is TurnCause.WORKFLOWS and turn.item in contained for turn in turns):
             return PlanPosition(PlanCondition.WORKFLOWS, counts)
-        if Mover.TIME in movers:
+        if Mover.TIME in movers or (Mover.CI in movers and counts.ready):
             return PlanPosition(PlanCondition.WAITING, counts)
         if merge:
             return merge

@@ -2,6 +2,7 @@
 
 from functools import cache, cached_property
 
+from bot.features.claims.repairs.second_run import find_second_run_deadline
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.runs.joint_lookup import JointRunLookup
 from bot.features.runs.turn import Mover, Turn, TurnCause
@@ -23,6 +24,7 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
 from bot.vocabulary import Duration, IssueId
 from bot.work.endings import is_done
@@ -113,9 +115,19 @@ class TurnFinder:
             return False  # The other repositories do not wait for its answer.
         if turn.cause in (TurnCause.QUESTION, TurnCause.WORKFLOWS):
             return True
+        if turn.cause in (TurnCause.NO_RUNNER, TurnCause.NO_SCRIPT) and issue in BATCH_ISSUES.of(self._state):
+            # The next runner goes on with the batch. One that is there and lacks the repository never will.
+            script = find_script(issue, self._state)
+            return all(runner.script != script for runner in self._live.runners)
         # A merge may wait for the review of the other pull requests.
-        is_moving = turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME)
-        return is_moving and turn.cause is not TurnCause.MERGING
+        return self.puts_off_review(turn) and turn.cause is not TurnCause.MERGING
+
+    def puts_off_review(self, turn: Turn) -> bool:
+        """Return whether ``turn`` will end without a person, so that the review of its plan waits for it."""
+        if turn.cause is TurnCause.CI and turn.pull:
+            # Only a second run is sure to end. CI that does not start may never do so.
+            return find_second_run_deadline(turn.pull, self._state) is not None
+        return turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME) and not is_left_behind(turn.item, self._state)
 
     def _find_own_turn(self, item: IssueId) -> Turn:
         """Return the turn at ``item``, without regard to the other issues of its joint run."""
