@@ -101,6 +101,10 @@ class CrewFault(StrEnum):
     NO_ANSWER_FILE = "no-answer-file"
     HUGE_ANSWER = "huge-answer"
     INVALID_ANSWER = "invalid-answer"
+    UNKNOWN_ISSUE = "unknown-issue"
+    """This value and those below are for a well-formed answer to a wish, by an agent or a crew."""
+    UNFIT_ISSUES = "unfit-issues"
+    EMPTY_ANSWER = "empty-answer"
 
 
 @dataclass(frozen=True, slots=True)

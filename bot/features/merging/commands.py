@@ -18,6 +18,7 @@ from bot.features.merging.arguments import NamedRelease
 from bot.features.merging.caveats import MergeCaveat
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
+from bot.features.merging.list_size import fits_into_one_entry
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.outages import read_without_failing_repos
 from bot.features.merging.outside.announcing import add_outside_users
@@ -25,6 +26,7 @@ from bot.features.merging.prediction import fetch_prediction
 from bot.features.merging.prediction_data import HeldPull, LeftOut
 from bot.features.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.merging.replies import (
+    LongListRefused,
     MergeAccepted,
     MergeCancelled,
     MergeRefusalReason,
@@ -120,6 +122,7 @@ class MergeListed(FeatureDetail):
     """Whether the thread lacked one of the list's warnings before the comment."""
     has_wrong_release: bool = False
     """Whether a ``--release`` of the comment fits no pin."""
+    is_too_long: bool = False
 
 
 @kind("merge-cancellable")
@@ -305,6 +308,11 @@ async def _read_listing(
         held=prediction.held,
         has_unseen_warning=has_unseen_warning,
     )
+    reply = MergeAccepted(shown, listed.left_out, listed.caveats)
+    request = MergeRequested(item, MergeRequest(comment.author, comment.created_at, shown, command.despite_checks))
+    if not fits_into_one_entry(listed, reply, request):
+        texts.clear()
+        return (MergeListed((), (), (), may_write, is_too_long=True),)
     return (listed,)
 
 
@@ -382,6 +390,8 @@ def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation
         return CommandAnswer(MergeRefused(MergeRefusalReason.NO_RIGHT))
     if listed.has_wrong_release:
         return CommandAnswer(ReleaseRefused())
+    if listed.is_too_long:
+        return CommandAnswer(LongListRefused())
     if not listed.pulls:
         refusal = MergeRefusalReason.MERGED if listed.is_merged else MergeRefusalReason.NOTHING
         return CommandAnswer(MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats))

@@ -72,6 +72,13 @@ class ReleaseRefused(Message):
     failed: ClassVar[bool] = True
 
 
+@kind("merge-list-refused")
+class LongListRefused(Message):
+    """The reply that the list of a merge does not fit into one entry of the log."""
+
+    failed: ClassVar[bool] = True
+
+
 @kind("merge-refused")
 class MergeRefused(Message):
     """The reply that says why ``/ecos merge`` was refused."""
@@ -386,6 +393,7 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
 MESSAGE_RENDERERS = (
     MessageRenderer(MergeRefused, _render_refusal),
     MessageRenderer(ReleaseRefused, lambda _, audience: TEXTS[audience.language].release_refused()),
+    MessageRenderer(LongListRefused, lambda _, audience: TEXTS[audience.language].list_too_long(is_comment=True)),
     MessageRenderer(MergeAccepted, _render_acceptance),
     MessageRenderer(MergeUnconfirmed, _render_unconfirmed),
     MessageRenderer(MergeFinished, _render_final_report),

@@ -29,13 +29,14 @@ from bot.frozen import replace
 from bot.github.read_round import ReadRound
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import format_minute
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, MergeStage
-from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
+from bot.state.feature_tables.pull_tests import PULL_TESTS, find_pin_stage
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
@@ -148,7 +149,12 @@ async def _judge_waiting_pulls(
     # Only the other ledger would know of a cancellation.
     is_inherited = request.entry <= context.copied_upto or is_standing_back(state)
     is_over = is_inherited or context.now >= request.at + REQUEST_LIFETIME
-    if not (is_over or _has_caught_up(item, request, context)):
+    is_behind = not (is_over or _has_caught_up(item, request, context))
+    limit = _build_rate_limit_note(item, request, context) if is_behind else None
+    changes = _list_rate_limit_changes(item, request, limit, state)
+    for change in changes:
+        await _log_step(change, context)
+    if is_behind or changes:
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
     unread = set() if is_over else _find_unread_repos(request, audience, context)
@@ -185,6 +191,30 @@ async def _judge_waiting_pulls(
             return
         if verdict.note != pinned.note:
             await _log_step(MergeWaitChanged(item, request.at, pinned.pull, verdict.note), context)
+
+
+def _build_rate_limit_note(item: IssueId, request: MergeRequest, context: WorkerContext) -> MergeNote | None:
+    """Return the note that says until when GitHub's rate limit pauses the polls that ``request`` needs, if it does."""
+    repositories = context.state.repositories
+    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
+    installations = {None, *(repositories[repo].installation for repo in repos if repo in repositories)}
+    end = max(map(context.find_end_of_limit, installations))
+    return MergeNote(MergeCause.BRANCH_UNREAD, (format_minute(end),)) if end > context.now else None
+
+
+def _list_rate_limit_changes(
+    item: IssueId, request: MergeRequest, limit: MergeNote | None, state: State
+) -> list[MergeWaitChanged]:
+    """List the steps that give the note ``limit`` to each pull request that waits only for a read, or take it away."""
+    changes = []
+    for pinned in request.waiting_pulls:
+        note = pinned.note
+        names_limit = note is not None and note.cause is MergeCause.BRANCH_UNREAD and bool(note.names)
+        awaits_pin = find_pin_stage(pinned.pull, pinned.head, state) is not None
+        awaits_read = note.cause is MergeCause.CHECKS_RUNNING if note else not awaits_pin
+        if note != limit and (names_limit or (limit and awaits_read)):
+            changes.append(MergeWaitChanged(item, request.at, pinned.pull, limit))
+    return changes
 
 
 def _find_unread_repos(request: MergeRequest, audience: Audience, context: WorkerContext) -> set[RepoId]:

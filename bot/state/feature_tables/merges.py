@@ -72,6 +72,7 @@ class MergeCause(StrEnum):
     PINS_CHANGED = "pins-changed"
     """A new trial of its pins has found something that the request's list did not show."""
     BRANCH_UNREAD = "branch-unread"
+    """ecos has yet to read it. If a rate limit delays that, the note's only name is the time at which that ends."""
     WORK_REMOVED = "work-removed"
     UNREAD_COMMAND = "unread-command"
     NO_WRITE_RIGHT = "no-write-right"

@@ -7,6 +7,8 @@ import pytest
 
 from bot.features.merging.outside.announcing import add_outside_users, list_pulls_reaching
 from bot.features.merging.outside.guard import judge_user_tests
+from bot.features.merging.outside.texts import describe_outside_users
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
@@ -20,7 +22,7 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan, OutsideUser, UntestedReason
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
-from bot.vocabulary import PinKind, Visibility
+from bot.vocabulary import Language, PinKind, Visibility
 from tests.features.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, pin
 from tests.features.merging.judge_harness import APP, LIB, OTHER, REQUEST_ENTRY, SITE
 
@@ -132,3 +134,21 @@ def test_merge_goes_on_only_with_a_current_pass_or_what_the_list_named(announced
     hold = asyncio.run(judge_user_tests(desk.make_candidate(), desk.send, TIP))
 
     assert (hold and hold.stage) == stage
+
+
+@pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
+def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests(language):
+    desk = CannedDesk()
+    change_repository(desk, OTHER, visibility=Visibility.PRIVATE)
+
+    def describe_warnings():
+        audience = Audience(desk.state, lambda _: None, "", desk.state.repositories[LIB.repo].snapshot, desk.now)
+        return describe_outside_users([pin(), pin(APP)], audience, language)
+
+    assert describe_warnings() == {}
+    desk.put(MANIFEST_SUMMARIES, LIB.repo, ManifestSummary(packages=(("lib", "1.0"),)))
+    desk.put(MANIFEST_SUMMARIES, APP.repo, ManifestSummary())
+    [(pull, words)] = describe_warnings().items()
+    assert (pull, "site`" in words, "other" in words) == (LIB, True, False)
+    desk.put(MANIFEST_SUMMARIES, SITE.repo, ManifestSummary())
+    assert describe_warnings() == {}

@@ -1,13 +1,18 @@
-"""The reads for the list of a large merge wait for the pacer."""
+"""A merge and the reads for its list wait for GitHub's rate limits."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 
 from bot.features.merging.tools.pacing import send_paced
-from bot.github.limits import RateLimits
+from bot.github.limits import MINUTE, RateLimits
 from bot.github.pacer import Pacer
 from bot.github.port import GitHubAnswer
+from bot.lab.sandbox.direct import Port
+from bot.orchestrator.say.wording import format_minute
+from tests.features.merging.desk import PULLS, MergeHarness
+from tests.features.merging.merging_harness import list_notes
 from tests.github.pacer_harness import READ, T
 
 pytestmark = pytest.mark.anyio
@@ -42,3 +47,25 @@ async def test_read_under_a_long_limit_fails_without_a_request():
     github = TickingGitHub(GitHubAnswer(403, {"retry-after": "600"}))
     assert [(await send_paced(github.ports, READ)).status for _ in range(2)] == [403, 429]
     assert len(github.sent_at) == 1
+
+
+@pytest.mark.slow
+def test_merge_that_waits_for_the_next_hour_says_until_when_and_then_goes_on(monkeypatch):
+    desk = MergeHarness(polls=True)
+    reset = (desk.now // MINUTE + 15) * MINUTE
+    headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": "900", "x-ratelimit-reset": str(reset // 1000)}
+    send = Port.send
+
+    def send_with_little_left(port, call, now):
+        answer = send(port, call, now)
+        return replace(answer, headers={**answer.headers, **headers}) if now < reset else answer
+
+    monkeypatch.setattr(Port, "send", send_with_little_left)
+    desk.wait(8 * MINUTE)
+    desk.merge()
+    [note] = set(list_notes(desk).values())
+    assert "rate limit" in note
+    assert format_minute(reset) in note
+
+    desk.wait(10 * MINUTE)
+    assert desk.list_merged() == [*PULLS]

@@ -48,6 +48,7 @@ def list_stages(desk, **context):
         "copied_upto": 0,
         "contact": SimpleNamespace(is_polling_only=True, poll_failures=dict.fromkeys(context.pop("failing", ()))),
         "has_polled_until": lambda *_: True,
+        "find_end_of_limit": lambda _: 0,
         "scheduler": SimpleNamespace(run_concurrently=run_in_turn),
         "propose": propose,
         "wait_for_decision": lambda _: asyncio.sleep(0),

@@ -175,9 +175,10 @@ def test_wish_whose_proposal_went_stale_is_unanswered_until_it_is_sent_again():
 def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_is_absent(monkeypatch):
     world = WishHarness()
     failures = (CrewFault.UNPAID, answer(), answer(world.plan), answer(issues=(replace(NEW_ISSUE, body="@tom"),)))
+    reasons = ("the budget", "it named no issue", "it named an item", "none of its issues")
 
-    for failure in failures:
-        assert "no usable answer" in world.wish(failure)
+    for failure, reason in zip(failures, reasons, strict=True):
+        assert f"no usable answer: {reason}" in world.wish(failure)
     monkeypatch.undo()
     assert "planner" not in world.wish()
 

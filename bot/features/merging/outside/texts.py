@@ -8,6 +8,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
 from bot.text.templates import Markdown, MessageTemplates
@@ -15,6 +16,7 @@ from bot.vocabulary import IssueId, Language, RepoId
 from bot.work.outside_users import list_open_work
 
 TEXTS = MessageTemplates(__file__)
+MAX_NAMED_UNREAD_REPOS = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,8 +30,15 @@ class MissingIssues:
 def describe_outside_users(
     pulls: Iterable[PinnedPull], audience: Audience, language: Language
 ) -> dict[IssueId, Markdown]:
-    """Say for each of ``pulls`` that has outside users what its merge does to them, in the words after its name."""
+    """Say what the merge of each of ``pulls`` may do to its outside users, in the words after its name."""
+    pulls = [pinned for pinned in pulls if not pinned.is_for_side_branch]
     warnings = {pinned.pull: _describe_users(pinned, audience, language) for pinned in pulls if pinned.outside_users}
+    for pull, unread in _map_unread_repos([pinned.pull for pinned in pulls], audience).items():
+        warnings[pull] = TEXTS[language].unread_manifests(
+            known_users=warnings.get(pull) or "",
+            names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
+            more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
+        )
     return {pull: words for pull, words in warnings.items() if words}
 
 
@@ -55,6 +64,22 @@ def find_missing_issues(users: Iterable[OutsideUser], pull: IssueId, audience: A
     visible = (user.repo for user in users if audience.can_name_repo(user.repo) and user.repo not in at_work)
     repos = tuple(repo for repo in visible if may_readers_know(audience.state, repo, plan.repo))
     return MissingIssues(plan, repos) if repos else None
+
+
+def _map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, list[RepoId]]:
+    """Map each of ``pulls`` that may have unknown users to the repositories whose manifests would tell."""
+    state = audience.state
+    summaries = MANIFEST_SUMMARIES.of(state)
+    if not summaries:  # This installation reads no manifests, so no list promises to name users.
+        return {}
+    unread = [*filter(audience.can_name_repo, list_unread_repositories(state))]
+    inside = {pull.repo for pull in pulls}
+    outside = [repo for repo in unread if repo not in inside]
+    uses = list_uses(state) if outside else []
+    libraries = {use.library for use in uses if audience.can_name_repo(use.user)}
+    libraries.update(repo for repo, summary in summaries.items() if summary.packages)
+    of_libraries = {pull: outside for pull in pulls if outside and pull.repo in libraries}
+    return of_libraries | {pull: [pull.repo] for pull in pulls if pull.repo in unread}
 
 
 def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:

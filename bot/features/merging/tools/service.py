@@ -30,6 +30,7 @@ from bot.features.merging.check_summary import fetch_check_summary
 from bot.features.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.merging.comments.report import fetch_comment_report
 from bot.features.merging.facts import MergeCalled
+from bot.features.merging.list_size import fits_into_one_entry
 from bot.features.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
 from bot.features.merging.outages import read_without_failing_repos
 from bot.features.merging.outside.announcing import add_outside_users, list_finding_keys
@@ -300,7 +301,10 @@ async def request_merge(
     pulls = waive_checks(pulls, waived)
     listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
     request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at)
-    await calls.submit_and_await_decision(MergeCalled(item, request))
+    call = MergeCalled(item, request)
+    if not fits_into_one_entry(call):
+        raise UserMistake(str(TEXTS[Language.ENGLISH].list_too_long(is_comment=False)))
+    await calls.submit_and_await_decision(call)
 
 
 def _identify_pull(pinned: PinnedPull, state: State) -> ShownPull:

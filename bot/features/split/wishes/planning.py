@@ -91,11 +91,11 @@ def check_answer(
     assert brief.wish is not None
     concerned = {resolve_item_name(name, audience) for name in proposal.concerned}
     if not concerned <= {issue.id for issue in brief.wish.issues_at_work}:
-        raise NoDraft(CrewFault.INVALID_ANSWER, "the planner named an item that is no open issue of the plan")
+        raise NoDraft(CrewFault.UNKNOWN_ISSUE)
     earlier_issues = brief.wish.earlier.issues if brief.wish.earlier else ()
     has_new_issues = bool(proposal.issues) and proposal.issues != earlier_issues
     if has_new_issues and not verified.issues:
-        raise NoDraft(CrewFault.INVALID_ANSWER, "none of the planner's issues can be filed")
+        raise NoDraft(CrewFault.UNFIT_ISSUES)
     answer = WishAnswer(
         concerned=tuple(sorted(filter(None, concerned))),
         reply=_screen_reply(proposal.reply, brief, lookups, audience),
@@ -103,7 +103,7 @@ def check_answer(
         withdraws_proposal=bool(earlier_issues) and not proposal.issues,
     )
     if not (answer.concerned or answer.reply or answer.proposes_issues or answer.withdraws_proposal):
-        raise NoDraft(CrewFault.INVALID_ANSWER, "the planner named no issue, and gave no reply that may be shown")
+        raise NoDraft(CrewFault.EMPTY_ANSWER)
     return answer
 
 
