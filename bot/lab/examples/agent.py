@@ -24,7 +24,8 @@ SECONDS_PER_FILE = 1
 def answer_prompt(example: Example, prompt: str) -> None:
     """Do the job that ``prompt`` asks for."""
     heading = _read_section(prompt, "The issue").partition("\n")[0]
-    issue = next((issue for issue in example["issues"] if issue["title"] in heading), None)
+    known_issues = [*example["issues"], example["batch"]] if "batch" in example else example["issues"]
+    issue = next((issue for issue in known_issues if issue["title"] in heading), None)
     if summary_file := re.search(r"^Write it to the file `(.+)`\. ", prompt, re.MULTILINE):
         summary = _do_issue(_find_remarked_issue(example, prompt) or issue, prompt)
         Path(summary_file[1]).write_text(summary, "utf-8")

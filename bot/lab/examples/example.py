@@ -60,6 +60,8 @@ class Example(TypedDict):
     pins: dict[str, str]
     """The library that a repository has as a submodule."""
     issues: list[ExampleIssue]
+    batch: NotRequired[ExampleIssue]
+    """Work outside the plan, which the agent does for each issue whose title contains this one's."""
     translations: NotRequired[dict[str, dict[str, str]]]
     """Its texts in other languages, by language and English text."""
 

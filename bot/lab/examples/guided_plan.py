@@ -2,7 +2,6 @@
 
 import asyncio
 import sys
-from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
 from math import inf
 
@@ -21,13 +20,10 @@ from bot.lab.examples.example import (
 )
 from bot.lab.runs.ci import ScriptedCi
 from bot.lab.runs.importing import run_tests
-from bot.lab.runs.lab import PROFILE, Lab, Runner
-from bot.lab.runs.person import name_of
+from bot.lab.runs.lab import PROFILE, Lab
 from bot.lab.runs.together import GLANCE_SECONDS, SKIPPED_MILLISECONDS
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.merges import list_pulls_awaiting_merge
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
-from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import DraftId, IssueId, RepoId
 
 VISITOR = "gerivdb"
@@ -74,7 +70,10 @@ class GuidedPlan:
         return next(iter(list_open_drafts(self._plan, state, DraftPurpose.SPLIT)), None)
 
     async def serve(self) -> None:
-        """Run ``ecos run`` and CI until this is cancelled. Raises Outage if the runner ends."""
+        """Run ``ecos run`` and CI until this is cancelled. Raises Outage if the runner ends.
+
+        No issue of the story has the label for agents, so the runner takes only what the visitor asks for.
+        """
         lab = self.lab
         lab.timeout = inf
         lab.person.merges = False
@@ -87,29 +86,9 @@ class GuidedPlan:
             if list_pulls_awaiting_merge(lab.stage.run.bot.state):
                 lab.skip(SKIPPED_MILLISECONDS)
 
-        plan = name_of(lab.stage.world.store, self._plan)
-        other_issues = asyncio.create_task(self._run_requested_issues())
-        try:
-            async with self._start_runner(plan) as runner:
-                await lab.until(play_background, runner, glance=GLANCE_SECONDS)
-        finally:
-            await cancel_and_wait(other_issues)
-
-    async def _run_requested_issues(self) -> None:
-        """Run each other issue once at which the visitor presses Run."""
-        served: set[tuple[IssueId, RunRequest]] = set()
-        while True:
-            requests = RUN_REQUESTS.of(self.lab.stage.run.bot.state)
-            for issue, request in set(requests.items()) - served:
-                served.add((issue, request))
-                name = name_of(self.lab.stage.world.store, issue)
-                async with self._start_runner(name, "--once") as runner:
-                    await runner.process.wait()
-            await asyncio.sleep(GLANCE_SECONDS)
-
-    def _start_runner(self, *arguments: str) -> AbstractAsyncContextManager[Runner]:
-        """Start ``ecos run`` so that it also ends if the demo is killed."""
-        return self.lab.runner(*arguments, "--slots", "2", "--child", **self._variables)
+        # With --child, the runner also ends if the demo is killed.
+        async with lab.runner("--slots", "4", "--child", **self._variables) as runner:
+            await lab.until(play_background, runner, glance=GLANCE_SECONDS)
 
     def _test_commit(self, repo: RepoId, commit: str) -> list[str]:
         if self.lab.stage.world.store.repositories[repo].name not in self._example["files"]:

@@ -111,3 +111,14 @@ issues:
 
         Each agent may use two million tokens a day.
         After that, the gateway answers with the status 429 until the next day.
+
+batch:
+  repository: all
+  title: security policy
+  criterion: A page says how to report a vulnerability.
+  summary: Added SECURITY.md.
+  files:
+    SECURITY.md: |
+      # Security
+
+      Report a vulnerability to security@example.org, and not in an issue.

@@ -17,7 +17,7 @@ from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import build_comment_anchor
 from bot.runner.git.program import check_git_version
-from bot.system.terminal import format_program_invocation
+from bot.system.terminal import format_program_invocation, shell_quote
 
 START = Stop(
     "start",
@@ -34,32 +34,39 @@ DRAFT = Stop(
 DASHBOARD = Stop(
     "dashboard", "The dashboard", "Forecasts for five plans, and agents at work. Sign in as gerivdb for more."
 )
-COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
+BATCH_SENTENCE = "add a security policy to all my repositories"
 NO_GIT = (
     "No agents work in this demo, because that needs git {}.{} or newer on the PATH.\n"
-    "Install git and start the demo again, to take a plan from a sentence to its merge.\n\n"
-    "GitHub is simulated."
+    "Install git and start the demo again, to take a plan from a sentence to its merge.\n"
 ).format(*OLDEST_GIT)
 
 
 def invitation(stage: DemoRun) -> str:
-    """Return the text that says where to click. Without git, it leaves out the plan for the visitor."""
+    """Return one screen that says what to try. Without git, it leaves out all work of agents."""
     url, ecos = f"{stage.box.url}/try", format_program_invocation()
     path = (
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
         "   An agent has split one sentence into three issues, in three repositories.\n"
-        '2. Answer the question of an agent. When all three issues are ready, press "Review the plan".\n'
-        "3. One is worth a look. Click the number of the new line in limits.py, and send a remark.\n"
-        "4. When the agent has mended it, press Merge. ecos also moves Gateway's pin of Metrics.\n\n"
-        "GitHub is simulated, the agents are scripts, and the git repositories are real."
+        "2. Answer an agent's question. When all three are ready, press Review the plan.\n"
+        "3. One is worth a look. Click the number of line 3 in limits.py; send a remark.\n"
+        "4. When the agent has mended it, press Merge. ecos also moves Gateway's pin.\n"
+    )
+    batch = (
+        "- Change all 22 repositories. Then approve, review and merge on the dashboard:\n"
+        f'    {ecos} split "{BATCH_SENTENCE}" --no-plan\n'
     )
     return (
         f"{path if stage.git else NO_GIT}\n"
-        "The issues are invented, and the date is 6 November 2025.\n\n"
-        "More to try:\n"
-        + "".join(f"  {stop.title}: {url}/{stop.name}\n" for stop in (PLAN, GATE, DRAFT))
-        + f"  {DASHBOARD.title}: {stage.run.dashboard}\n\n"
-        f"In another terminal:\n  {'; '.join(f'{ecos} {command}' for command in COMMANDS)}\n"
+        "More to try, with the commands in another terminal:\n"
+        f"{batch if stage.git else ''}"
+        f"- Comment /ecos ready or /ecos help on WAZAA#29: {url}/{PLAN.name}\n"
+        "- Draft which work does which part of that plan:\n"
+        f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"
+        "  That needs no model, and compares words. For CrewAI, install the extra `crew`\n"
+        "  and start the demo with ECOS_LLM set: see docs/reference/models.md.\n\n"
+        + "".join(f"{stop.title}: {url}/{stop.name}\n" for stop in (GATE, DRAFT))
+        + f"{DASHBOARD.title}: {stage.run.dashboard}\n\n"
+        "GitHub is simulated, at 6 November 2025. Issues are invented, agents scripted."
     )
 
 

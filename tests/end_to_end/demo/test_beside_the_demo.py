@@ -114,6 +114,13 @@ def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
     assert "ecos run" not in visitor.text
 
 
+def test_opening_of_the_demo_fits_one_screen(beside: Beside) -> None:
+    lines = (beside.folder.parent / "demo.txt").read_text().splitlines()
+
+    assert len(lines) < 24
+    assert max(len(re.sub(r"^ +\S*ecos ", "    ecos ", line)) for line in lines) <= 80
+
+
 def list_documented_commands(*pages: str) -> list[str]:
     """The commands in the console blocks of these pages, each once."""
     blocks = (re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page_path).read_text()) for page_path in pages)

@@ -15,7 +15,9 @@ from tests.end_to_end.demo.visitor_harness import client as client
 from tests.end_to_end.demo.visitor_harness import open_first_address
 from tests.end_to_end.demo.visitor_harness import terminal as terminal
 from tests.end_to_end.process import get_fork_client_command
+from tests.end_to_end.text_browser import TextBrowser
 
+READY_REPLY = "in progress · 6 blocked"
 QUESTION = "Should an agent get a warning"
 
 
@@ -77,6 +79,40 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
     assert output.read_text().endswith("Ready. Ctrl-C ends it.\n")
     assert list_processes_naming(tmp_path / "tmp") == []
     assert [*(tmp_path / "home").iterdir(), *(tmp_path / "tmp").iterdir()] == []
+
+
+@pytest.mark.long
+def test_comment_draft_and_sentence_for_all_repositories_work_as_the_opening_says(client, terminal, tmp_path):
+    ecos = shlex.join(get_fork_client_command())
+    output = tmp_path / "demo.txt"
+    with terminal.run_in_background(f"{ecos} demo --port 0", output) as demo:
+        printed = wait_for_output("Ready.", output, demo)
+        split, docs = re.findall(r"(?m)^    \S+ (.+)", printed)
+        comment, thread = re.search(r"Comment (/ecos \w+) .*(http\S+)", printed).groups()
+        visitor = open_first_address(client, printed)
+
+        commenter = TextBrowser(client)
+        commenter.open(thread)
+        assert READY_REPLY not in commenter.text
+        client.post(commenter.address, data={"as": "gerivdb", "do": "comment", "body": comment})
+        commenter.wait_for_text(READY_REPLY)
+
+        terminal.run(f"{ecos} {docs}").check_returncode()
+        commenter.wait_for_text("Plan and progress")
+
+        proposal = terminal.run(f"{ecos} {split} --yes")
+        draft = re.search(r"approve (\w{8})", proposal.stdout)[1]
+        visitor.press("Home")
+        visitor.open(visitor.find("//@href[contains(., $name)]", f"/drafts/{draft}")[0])
+        visitor.press("Approve")
+        visitor.wait_for_text("22 of 22 ready for review")
+        visitor.press("Review the plan")
+        visitor.wait_for_text("All open work has a pull request")
+        assert "The same diff in 22 pull requests" in visitor.text
+
+        visitor.press("Merge")
+        visitor.press("Merge")
+        visitor.wait_for_text("Merged 22 of 22 pull requests")
 
 
 @pytest.mark.long

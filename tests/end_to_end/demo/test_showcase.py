@@ -21,7 +21,6 @@ def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard
         shown.wait()
 
         assert shown.printed.startswith(f"1. Open {start}, ")
-        assert "ecos status 'WAZAA#29'" in shown.printed
         page, roll_up = shown.opened(plan)
         assert page.endswith("/gerivdb/WAZAA/issues/29")
         assert "19 of 28 done" in roll_up

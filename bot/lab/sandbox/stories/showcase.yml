@@ -1268,6 +1268,7 @@ policy:
     - gerivdb/DevTools#162
     - gerivdb/Extension#1
   checks: {default: advise, gerivdb/KIVA: gate}
+  trust_same_readers: true
   propose_updates: false
   merge: true
   agents:
