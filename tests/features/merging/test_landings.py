@@ -163,7 +163,7 @@ def test_push_before_a_merge_is_reported_although_the_request_was_repeated_meanw
 
 
 def test_dependent_waits_while_github_does_not_show_the_new_main():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/commits$", 1_000),)))
+    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/commits(/[^/]+)?$", 1_000),)))
     merge_library(desk)
     desk.wait(60_000)
     assert desk.list_merged() == [FIRST]
