@@ -96,3 +96,13 @@ def test_short_paths_in_architecture_exist_in_the_package_of_their_row(heading: 
 
     assert rows
     assert missing == []
+
+
+def test_pages_and_headings_that_released_messages_name_still_exist() -> None:
+    targets = (ROOT / "tests/data/released-links.txt").read_text("utf-8").split()
+    broken = [
+        target for target in targets for path, _, anchor in [target.partition("#")] if not exists(ROOT / path, anchor)
+    ]
+
+    assert targets
+    assert broken == []

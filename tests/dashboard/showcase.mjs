@@ -41,6 +41,20 @@ async function picture(name, address, { part, colorScheme = "light", width = 110
   await own.close();
 }
 
+// Comments a command on the pull request that waits. The README's picture shows it with the reply and the check.
+async function askWhy() {
+  const own = await browser.newPage({ viewport: { width: 1000, height: 800 }, bypassCSP: true });
+  await own.goto(gate);
+  await own.locator("#body").fill("/ecos why");
+  await own.getByRole("button", { name: "Comment", exact: true }).click();
+  await own.locator(".card", { hasText: "is linked:" }).waitFor({ timeout: 120_000 });
+  if (PICTURES) {
+    await own.addStyleTag({ content: ".card footer, #say { display: none } main { padding-block: 20px }" });
+    await own.setViewportSize({ width: 1000, height: 2000 });
+    await own.locator("main").screenshot({ path: `${PICTURES}/thread.png` });
+  }
+}
+
 try {
   await page.goto(draft);
   await page.getByText("the box does not fit work").first().waitFor(); // the last page to be ready
@@ -53,6 +67,7 @@ try {
     await picture("dashboard", dashboard, { height: 988 });
     await picture("dashboard-master", `${dashboard}/masters/gerivdb/WAZAA/29`, { colorScheme: "dark", height: 988 });
   }
+  await askWhy();
 } finally {
   await browser.close();
 }

@@ -15,6 +15,7 @@ import httpx
 import pytest
 
 from bot import __version__
+from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.text_browser import PATIENCE_SECONDS
@@ -75,7 +76,7 @@ async def read_first_page_of_demo(laptop):
         assert await demo.wait_for_exit_code() == 0, demo.err
 
 
-async def test_demo_scan_and_up_work_in_a_new_installation(installed_command, laptop):
+async def test_demo_scan_up_and_merge_work_in_a_new_installation(installed_command, laptop):
     laptop.command = installed_command
     laptop.act(acts.OpenIssue, "core", "Harvest diary", f"{PLAN}\n- [ ] #2")
     laptop.act(acts.AddLabel, "core", 1, "epic")
@@ -93,3 +94,10 @@ async def test_demo_scan_and_up_work_in_a_new_installation(installed_command, la
         await up.says("opened noor/core#3")
         async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
             assert "Weigh the pumpkins" in (await browser.get(address)).text
+
+    turn_on_merging(next((laptop.folder / "home").rglob("ecosystem.yml")))
+    async with laptop.up("--yes", "--agent", AGENT) as up:
+        await up.says("Ctrl-C")
+        await run_to_success(laptop, "merge", "noor/core#1", "--yes")
+    (pull,) = laptop.list_pulls("core")
+    assert pull.merged_at
