@@ -29,7 +29,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
-from bot.state.feature_tables.uses import find_users
+from bot.state.feature_tables.uses import find_users, list_unread_repositories
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 
@@ -185,11 +185,11 @@ def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[Pin
 
 
 def foresee_outside_users(listed: Sequence[IssueId], audience: Audience) -> list[PinnedPull]:
-    """Return those of ``listed`` for which a bare request would name users outside the merge."""
+    """Return ``listed`` with the outside users that a bare request would name, or nothing if there can be none."""
     visible = [*filter(audience.can_see_item, listed)]
-    if not find_users(audience.state, {pull.repo for pull in visible}):
+    if not (find_users(audience.state, {pull.repo for pull in visible}) or list_unread_repositories(audience.state)):
         return []
-    return [pinned for pinned in pin_stored_pulls(visible, audience) if pinned.outside_users]
+    return [*pin_stored_pulls(visible, audience)]
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

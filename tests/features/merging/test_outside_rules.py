@@ -8,6 +8,7 @@ import pytest
 from bot.features.merging.outside.announcing import add_outside_users, list_pulls_reaching
 from bot.features.merging.outside.guard import judge_user_tests
 from bot.features.merging.outside.texts import describe_outside_users
+from bot.features.merging.prediction import foresee_outside_users
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
@@ -143,7 +144,10 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
 
     def describe_warnings():
         audience = Audience(desk.state, lambda _: None, "", desk.state.repositories[LIB.repo].snapshot, desk.now)
-        return describe_outside_users([pin(), pin(APP)], audience, language)
+        in_merge = describe_outside_users([pin(), pin(APP)], audience, language)
+        in_review = describe_outside_users(foresee_outside_users([LIB, APP], audience), audience, language)
+        assert in_review == in_merge
+        return in_merge
 
     assert describe_warnings() == {}
     desk.put(MANIFEST_SUMMARIES, LIB.repo, ManifestSummary(packages=(("lib", "1.0"),)))
