@@ -9,7 +9,14 @@ from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
-from bot.cli.plans.review import describe_checks, describe_doubts, describe_pull_state, format_diff_address, show_review
+from bot.cli.plans.review import (
+    describe_checks,
+    describe_doubts,
+    describe_no_change_reasons,
+    describe_pull_state,
+    format_diff_address,
+    show_review,
+)
 from bot.cli.plans.stage import find_stage, format_headline
 from bot.cli.plans.turns import describe_turns, list_turn_rows
 from bot.features.awareness.stage.position import PlanCondition
@@ -17,6 +24,7 @@ from bot.features.awareness.stage.usage import sum_plan_usage
 from bot.features.checks.issue_review import name_item
 from bot.features.checks.plan import PlanShown, render_partly_merged_cycle
 from bot.features.checks.plan_comment.evidence import PlanEvidence
+from bot.features.checks.rendering import TEXTS
 from bot.features.checks.review_data import MissingIssue, PullReview, Review
 from bot.features.checks.review_groups import keep_doubts
 from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
@@ -48,6 +56,7 @@ class PlanSummary:
         self._stage = find_stage(ledger, report, self._item)
         self._turns = list_turn_rows(ledger, report, self._item)
         prediction = message.prediction or predict_from_state(self._item, self._audience)
+        self._has_asked_github = prediction.asked_github
         self._explained = explain_order(self._item, prediction, self._audience, self._audience.language)
 
     def show(self, environment: Mapping[str, str]) -> None:
@@ -69,6 +78,10 @@ class PlanSummary:
             print_wrapped([""])
             show_table(("issue", "pull request", "state", "title"), rows)
         print_wrapped([*describe_doubts(_keep_only_doubts(self._review)), *self._describe_pulls()])
+        closed_on_agents_word = [issue for issue in self._review.needed_no_change if issue.agent_reason]
+        print_wrapped(describe_no_change_reasons(closed_on_agents_word))
+        if self._explained.order.free and not self._has_asked_github:
+            print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
             print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
 

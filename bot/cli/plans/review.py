@@ -124,12 +124,17 @@ def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
         yield "\n".join(format_reasons(group.verdict))
 
 
+def describe_no_change_reasons(issues: Sequence[UnchangedIssue]) -> Iterator[str]:
+    if issues:
+        yield "\nNeeded no change:"
+    for alike in group_equal(issues, lambda issue: (issue.agent_reason,)):
+        yield f"  {', '.join(issue.item.name for issue in alike)}"
+        yield from (f"    > {line}" for line in alike[0].agent_reason.splitlines())
+
+
 def _show_work_left_out(review: Review) -> None:
-    if review.needed_no_change:
-        print_safe_text("\nNeeded no change:")
-    for alike in group_equal(review.needed_no_change, lambda issue: (issue.agent_reason,)):
-        quote = (f"    > {line}" for line in alike[0].agent_reason.splitlines())
-        print_safe_text("\n".join((f"  {', '.join(issue.item.name for issue in alike)}", *quote)))
+    for text in describe_no_change_reasons(review.needed_no_change):
+        print_safe_text(text)
     if review.dropped:
         print_safe_text("\nDropped:")
     for item in review.dropped:

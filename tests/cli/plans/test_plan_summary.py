@@ -9,7 +9,12 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
+from bot.features.claims.tools.arguments import Ask
+from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
+from tests.features.claims.harness import MINUTE
+from tests.features.runs.batch_harness import BatchHarness
+from tests.features.runs.run_harness import PROFILE
 
 PROPOSAL = """## Proposed issues
 
@@ -49,28 +54,47 @@ def terminal(monkeypatch):
         monkeypatch.setattr(f"bot.cli.output.{module}.is_stdout_terminal", lambda: True)
 
 
+@pytest.fixture
+def run_plan(terminal, ecos, monkeypatch):
+    def run(harness, *options):
+        ledger = nullcontext(LedgerView(harness.history, harness.state))
+        monkeypatch.setattr("bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger)
+        return ecos("plan", harness.plan, *options).out
+
+    return run
+
+
 @pytest.mark.slow
-@pytest.mark.usefixtures("terminal")
-def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(ecos, monkeypatch):
+def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(run_plan):
     night = play_night([Work("Sound"), replace(Work("Weak"), check=WEAKENED)])
 
-    def run_plan(*options):
-        ledger = nullcontext(LedgerView(night.history, night.state))
-        monkeypatch.setattr("bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger)
-        return ecos("plan", night.plan, *options).out
-
-    summary = run_plan()
+    summary = run_plan(night)
     opening = summary.partition("\n\n")[0]
     assert "1 issue is worth a look." in opening
     assert f"repair '{night.issues[1]}'" in opening
     assert summary.count("Sound") == 1
     assert "test_vat" in summary
+    assert "what ecos has read so far" in summary
     assert "Test passed" not in summary
-    assert "Test passed" in run_plan("--all")
-    assert json.loads(run_plan("--json")).keys() == {"ok", "message", "review"}
+    assert "Test passed" in run_plan(night, "--all")
+    assert json.loads(run_plan(night, "--json")).keys() == {"ok", "message", "review"}
 
     night.end_checks("failure")
-    assert "tests failed" in run_plan()
+    assert "tests failed" in run_plan(night)
+
+
+@pytest.mark.slow
+def test_plan_quotes_the_agent_on_whose_word_an_issue_was_closed_unchanged(run_plan):
+    harness = BatchHarness(2, is_script=False)
+    harness.approve()
+    job = harness.job()
+    harness.call(PROFILE, Ask(job.item, "Already done: the wiki has it.", job.token))
+    harness.end(job, AgentAttemptEnding.ASKED)
+    harness.wait(MINUTE)
+
+    summary = run_plan(harness)
+    assert "needed no change" in summary
+    assert "the wiki has it." in summary
 
 
 @pytest.mark.usefixtures("terminal")
