@@ -18,7 +18,7 @@ BEHIND_SCRIPT = build_python_command(f"import subprocess, sys; sys.exit(subproce
 GREEN_REPORT = '<testsuite><testcase classname="test_a" name="test_one"/></testsuite>'
 TESTS = f"""
 import pytest
-@pytest.mark.parametrize("value", [__file__, "{TOKEN}"])
+@pytest.mark.parametrize("value", [pytest.param(0, id=__file__), "{TOKEN}"])
 def test_wrong(value): assert False
 def test_right(): pass
 """
