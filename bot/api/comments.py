@@ -107,6 +107,13 @@ def _instructs_repair(line: str, item: IssueId) -> bool:
     return bool(opening and opening["number"] in (None, str(item.number)))
 
 
+def is_remark_for_named_item(text: str) -> bool:
+    """Return whether ``text`` is only a command to repair an item that it names."""
+    words = text.strip()
+    opening = _REPAIR_OPENING.match(words)
+    return bool(opening and opening["number"]) and "\n" not in words
+
+
 def strip_repair_command(text: str) -> str:
     opening = _REPAIR_OPENING.match(text)
     return text[opening.end() :] if opening else text
