@@ -5,9 +5,10 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
 from bot.cli.up.agent import parse_agent_choice
 from bot.dashboard.starting.command_rows import list_repository_rows
-from bot.errors import Misconfigured
+from bot.errors import Misconfigured, UserMistake
 from bot.features.preflight.report import PlannedAgent, PlannedCommands, Preflight
 from bot.features.preflight.texts import describe_settings
 from bot.features.runs.arguments import Next, ProfileLimits
@@ -157,3 +158,10 @@ def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
 def test_preflight_calls_a_profile_that_is_no_script_an_agent():
     preflight = Preflight(agents=(PlannedAgent("kilo", ProfileLimits(attempts=3), is_connected=True),))
     assert describe_settings(preflight)[0].startswith("Agent kilo, ")
+
+
+def test_script_is_not_asked_to_find_test_commands(tmp_path):
+    define_script(tmp_path)
+    request = ChangeRequest(("acme/api",), "fix", (), (), ask_agent=True, accept=False)
+    with pytest.raises(UserMistake, match=r"fix is a script.*--test"):
+        change_commands({"XDG_CONFIG_HOME": str(tmp_path), "HOME": str(tmp_path)}, request)

@@ -134,7 +134,7 @@ def merge_command(
     if not merge_list.pulls:
         raise UserMistake(
             f"nothing of {merge_list.item} can be merged now. "
-            f"`ecos status '{merge_list.item}'` shows how far the work is"
+            f"`ecos plan '{merge_list.item}'` shows how far the work is, and whose turn it is"
         )
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)

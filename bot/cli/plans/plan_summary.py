@@ -175,6 +175,11 @@ class PlanSummary:
         for group in self._review.equal_diffs:
             yield f"\nThe same diff in {len(group)} pull requests: {', '.join(pull.name for pull in group)}"
             yield f"  Read it once: {format_diff_address(group[0])}"
+        equal = {pull for group in self._review.equal_diffs for pull in group}
+        others = [pull.item for pull in self._review.pull_requests if pull.item not in equal]
+        if equal and others:
+            yield "\nOther diffs to read:"
+            yield from (f"  {format_diff_address(pull)}" for pull in others)
 
 
 def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:

@@ -10,11 +10,14 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
 from bot.features.claims.tools.arguments import Ask
+from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
 from tests.features.claims.harness import MINUTE
+from tests.features.merging.many_harness import build_wide_store
 from tests.features.runs.batch_harness import BatchHarness
 from tests.features.runs.run_harness import PROFILE
+from tests.replica.harness import parse_issue_name
 
 PROPOSAL = """## Proposed issues
 
@@ -95,6 +98,21 @@ def test_plan_quotes_the_agent_on_whose_word_an_issue_was_closed_unchanged(run_p
     summary = run_plan(harness)
     assert "needed no change" in summary
     assert "the wiki has it." in summary
+
+    pull = parse_issue_name(harness.join(harness.job()))
+    harness.act(acts.MergePull("anna", pull.repo, pull.number))
+    harness.wait(MINUTE)
+    assert "1 of 2 merged, and 1 needed no change" in run_plan(harness)
+
+
+@pytest.mark.slow
+def test_plan_leads_to_one_of_the_equal_diffs_and_to_each_other_one(run_plan):
+    same = Work("Add a licence", diff_digest="same")
+    works = [same, replace(same, repo="shop"), replace(same, repo="odd", diff_digest="other")]
+
+    equal, _, others = run_plan(play_night(works, store=build_wide_store(["shop", "odd"]))).partition("Other diffs")
+
+    assert (equal.count("/files"), others.count("/files"), "/odd/" in others) == (1, 1, True)
 
 
 @pytest.mark.usefixtures("terminal")

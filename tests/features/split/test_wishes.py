@@ -239,7 +239,7 @@ def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
     world.settle()
 
     comment = world.list_reply_texts(world.plan)[-1]
-    assert ("It went to" in comment, "Orsay" in comment) == (True, False)
+    assert ("The wish went to" in comment, "Orsay" in comment) == (True, False)
 
 
 @pytest.mark.slow

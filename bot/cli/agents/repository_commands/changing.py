@@ -75,6 +75,11 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
     """Have the agent find commands, and save and try them if a person accepts. Return the exit code."""
     if profile is None:
         raise UserMistake("Say which agent to ask, such as --agent claude.")
+    if profile.script:
+        raise UserMistake(
+            f"{profile.name} is a script, and cannot find commands. "
+            "Name an agent with --agent, or your own command with --test."
+        )
     found = asyncio.run(_find_commands(environment, profile.name, repository))
     if found.fault:
         raise UserMistake(found.fault)

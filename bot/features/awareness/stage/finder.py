@@ -13,6 +13,7 @@ from bot.features.runs.turns.progress import can_merge_go_on
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
@@ -122,14 +123,16 @@ class StageFinder:
         manual_steps = {issue for issue in issues if is_manual_step(issue, self._state)}
         counted = issues - dropped - manual_steps
         turns = [turn for turn in unmerged if turn.item in counted]
+        done = counted - {turn.item for turn in turns}
         return StageCounts(
             total=len(counted),
             ready=sum(map(_is_handed_in, turns)),
-            done=len(counted) - len(turns),
+            done=len(done),
             held=sum(turn.mover is Mover.PERSON and not _is_handed_in(turn) for turn in turns),
             dropped=len(dropped),
             manual_steps=sum(map(work.is_open, manual_steps)),
             tasks=sum(map(len, list_unticked_tasks_by_plan(plan, work).values())),
+            unchanged=sum(bool(find_accepted_no_change(issue, self._state)) for issue in done),
         )
 
     def _find_closed_position(self, plan: IssueId, issues: set[IssueId]) -> PlanPosition | None:

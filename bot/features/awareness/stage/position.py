@@ -83,6 +83,8 @@ class StageCounts:
     """The open steps for a person."""
     tasks: int = 0
     """The unticked entries that have no issue."""
+    unchanged: int = 0
+    """Those of ``done`` that a batch closed because they needed no change."""
 
 
 @dataclass(frozen=True, slots=True)
