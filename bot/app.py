@@ -6,7 +6,7 @@
 import os
 import sys
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from socket import socket
@@ -51,6 +51,7 @@ from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import format_context_sessions
 from bot.features.sessions.yjs.service import SessionService
 from bot.features.sessions.yjs.store import EditStore
+from bot.frozen import dataclass, field
 from bot.github.app_auth import AppAuth, UserAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.github.limits import RateLimits as GitHubLimits

@@ -45,8 +45,8 @@ else:
 
         def _add_dataclass_metadata(struct: Any) -> type:
             """Add the attributes that the functions of ``dataclasses`` read to ``struct``, and return it."""
-            struct.__dataclass_fields__ = _FieldsOnDemand()
-            struct.__dataclass_params__ = _InheritanceGuard()
+            struct.__dataclass_fields__ = _FIELDS_ON_DEMAND
+            struct.__dataclass_params__ = _INHERITANCE_GUARD
             return struct
 
         class _FieldsOnDemand:
@@ -69,3 +69,6 @@ else:
             @property
             def frozen(self) -> bool:
                 raise TypeError("import dataclass from bot.frozen: this type inherits from one made there")
+
+        _FIELDS_ON_DEMAND = _FieldsOnDemand()
+        _INHERITANCE_GUARD = _InheritanceGuard()

@@ -4,12 +4,13 @@ Production, the simulation and tests use the same code; they differ in the ports
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import Enum, auto
 from functools import partial
 
 from bot.config.policy import compute_policy_hash, describe_policy_deletions, refuse_emptied_policy
 from bot.errors import Misconfigured
+from bot.frozen import dataclass
 from bot.github.pacer import Pacer
 from bot.github.reconcile import DeliveryAttempt
 from bot.orchestrator.decide.gather import GatherDependencies

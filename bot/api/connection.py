@@ -12,11 +12,8 @@ import asyncio
 from collections.abc import Callable
 from http import HTTPStatus
 from time import monotonic
-from typing import Any
 
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
-from uvicorn.protocols.utils import ClientDisconnected
-from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from uvicorn.server import ServerState
 
 from bot.frozen import dataclass
@@ -144,22 +141,3 @@ def _build_raw_response(status: HTTPStatus, explanation: str) -> bytes:
         f"HTTP/1.1 {status.value} {status.phrase}\r\ncontent-type: text/plain; charset=utf-8\r\n"
         f"content-length: {len(body)}\r\n{retry_header}connection: close\r\n\r\n{body}"
     ).encode()
-
-
-class WebSocketConnection(WebSocketsSansIOProtocol):
-    """uvicorn's WebSocket connection, with corrections for one that is closing."""
-
-    async def send(self, message: Any) -> None:
-        """Send ``message``, or raise ClientDisconnected if the connection has been closed.
-
-        Uvicorn would log an error after each refused handshake, and for a message after it closed by itself.
-        """
-        if self.close_sent:
-            raise ClientDisconnected
-        await super().send(message)
-        self.handshake_complete |= self.close_sent
-
-    def shutdown(self) -> None:
-        """Shut the connection down, even if the client has just closed it. Uvicorn would raise an error then."""
-        self.close_sent |= self.transport.is_closing()
-        super().shutdown()

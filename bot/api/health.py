@@ -4,12 +4,13 @@ These routes never change anything, and never name an issue.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_latest
 from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 
+from bot.frozen import dataclass
 from bot.log.port import ConsensusLog, ReplicaRole
 from bot.system.supervisor import TaskSupervisor
 

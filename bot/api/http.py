@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from starlette.requests import Request
@@ -12,6 +11,7 @@ from starlette.types import Message, Receive, Scope
 from bot.api.arguments import get_wait_seconds
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.messaging.group import ReplicaGroup
 from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected

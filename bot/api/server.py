@@ -1,9 +1,11 @@
 """Opens the listening socket, and runs an HTTP server that leaves signals to the code that runs the replica."""
 
+import asyncio
 import errno
 import socket
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from typing import Any, cast
 
 import uvicorn
 from starlette.types import ASGIApp
@@ -12,7 +14,6 @@ from bot.api.connection import (
     ConnectionLimits,
     ConnectionTracker,
     LimitedConnection,
-    WebSocketConnection,
     build_default_limits,
 )
 from bot.errors import Misconfigured
@@ -66,7 +67,7 @@ class HttpServer(uvicorn.Server):
         config = uvicorn.Config(
             app,
             http=LimitedConnection,
-            ws=WebSocketConnection,
+            ws=cast("type[asyncio.Protocol]", _open_websocket),
             ws_max_size=MAX_WEBSOCKET_MESSAGE_BYTES,
             ws_per_message_deflate=False,
             log_config=None,
@@ -89,3 +90,9 @@ class HttpServer(uvicorn.Server):
     def capture_signals(self) -> Iterator[None]:
         """Install no signal handlers, unlike uvicorn's own method."""
         yield
+
+
+def _open_websocket(**arguments: Any) -> asyncio.Protocol:
+    from bot.api.websocket_connection import WebSocketConnection  # noqa: PLC0415 only sessions need its library
+
+    return WebSocketConnection(**arguments)

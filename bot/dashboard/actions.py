@@ -41,7 +41,7 @@ from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_f
 from bot.features.runs.facts import LimitsCalled
 from bot.features.runs.limits import is_base_failing
 from bot.features.runs.service.requesting import TextNotApproved, request_run
-from bot.features.split.lookups import list_lines_without_work
+from bot.features.split.open_lines import list_lines_without_work
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
 from bot.record.text import Span, Text

@@ -7,12 +7,12 @@ import asyncio
 import json
 from collections.abc import AsyncGenerator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
-from dataclasses import dataclass
 from types import TracebackType
 from typing import Self, TypeGuard
 
 import httpx
 
+from bot.frozen import dataclass
 from bot.github.app_auth import (
     ANONYMOUS,
     AppAuth,

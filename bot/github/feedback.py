@@ -4,10 +4,11 @@ its jobs.
 
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeVar
 
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.changes import ListEndpoint, Review, build_pull_call
 from bot.github.objects import Comment, GitHubShape, Pull, parse_shape

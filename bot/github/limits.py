@@ -7,8 +7,9 @@ https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
 """
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from bot.frozen import dataclass
 from bot.github.port import GitHubAnswer
 from bot.vocabulary import DAY, HOUR, Duration, Instant
 

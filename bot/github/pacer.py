@@ -7,9 +7,9 @@ but it obeys GitHub's own ``retry-after``.
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
 
 from bot.backoff import compute_backoff
+from bot.frozen import dataclass
 from bot.github.limits import (
     RateLimits,
     find_reset_if_nearly_exhausted,

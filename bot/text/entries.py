@@ -1,8 +1,8 @@
 """Defines the types of a plan's outline: its entries, their order, and where they count as work."""
 
-from dataclasses import dataclass, field
 from enum import Enum, StrEnum
 
+from bot.frozen import dataclass, field
 from bot.text.mentions import ItemMention
 
 

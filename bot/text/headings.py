@@ -40,7 +40,7 @@ class HeadingTopic(Enum):
 
 def _compile_whole_word_alternatives(patterns: str) -> re.Pattern[str]:
     """Compile comma-separated patterns into one that matches any of them as whole words."""
-    return re.compile(rf"\b(?:{'|'.join(pattern.strip() for pattern in patterns.split(','))})\b")
+    return compile_lazily(rf"\b(?:{'|'.join(pattern.strip() for pattern in patterns.split(','))})\b")
 
 
 _TOPIC_PATTERNS = (

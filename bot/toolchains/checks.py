@@ -1,9 +1,9 @@
 """Defines what a row proposes for one project, and tells from a script's name what it checks."""
 
 import re
-from dataclasses import dataclass
 from enum import Enum, auto
 
+from bot.frozen import dataclass
 from bot.toolchains.project_command import Command
 
 

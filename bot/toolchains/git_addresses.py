@@ -1,7 +1,8 @@
 """Reads the addresses of git repositories, as manifests and lock files have them."""
 
 import re
-from dataclasses import dataclass
+
+from bot.frozen import dataclass
 
 GIT_ONLY_HOST = "github.com."
 """A spelling of github.com that package managers do not know, so that they leave its repositories to git."""

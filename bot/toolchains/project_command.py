@@ -2,7 +2,8 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+
+from bot.frozen import dataclass
 
 Command = tuple[str, ...]
 """A program and its arguments."""

@@ -2,8 +2,8 @@
 
 import re
 from collections.abc import Callable, Collection
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.project_command import Command

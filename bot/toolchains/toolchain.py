@@ -2,10 +2,10 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
 from pathlib import PurePath
 from urllib.parse import quote
 
+from bot.frozen import dataclass, field
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.conventions import SuiteConventions

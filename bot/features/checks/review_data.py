@@ -1,8 +1,12 @@
-"""Defines the data of a plan's review. The names of the fields are the keys of its JSON."""
+"""Defines the data of a plan's review. The names of the fields are the keys of its JSON.
+
+The types that the dashboard changes or extends are standard dataclasses. The others load faster as structs.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot import frozen
 from bot.features.merging.arguments import CheckSummary, PinFinding
 from bot.features.runs.plan_review.report import PlanReviewReport
 from bot.features.runs.turns.texts import TurnDescription
@@ -14,7 +18,7 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.vocabulary import PinStage
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class NamedItem:
     name: str
     repository: str
@@ -24,7 +28,7 @@ class NamedItem:
     url: str
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class SiblingCommit:
     repository: str
     commit: str
@@ -32,7 +36,7 @@ class SiblingCommit:
     """The pinned package whose place it took."""
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class PassConditions:
     """The base and the siblings with which a commit passed its tests."""
 
@@ -74,7 +78,7 @@ class IssueReview:
     deliveries: Sequence[DeliveryReview]
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class MergeProgress:
     by: str
     stage: MergeStage
@@ -82,7 +86,7 @@ class MergeProgress:
     """What follows the name of the pull request."""
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class PinProgress:
     stage: PinStage
     words: str
@@ -92,20 +96,20 @@ class PinProgress:
     """The packages of ``findings``, as data."""
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class PinMove:
     package: str
     to: str
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class PinCommit:
     commit: str
     moved: list[PinMove]
     only_in_workspace: bool
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class AwaitedItem:
     item: NamedItem
     closed_by: list[str]
@@ -161,7 +165,7 @@ class UnchangedIssue:
     agent_reason: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
 class MissingIssue:
     """An open issue of the plan that has no pull request."""
 
@@ -172,14 +176,14 @@ class MissingIssue:
     turn: TurnDescription | None
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class VerdictRow:
     item: NamedItem
     pull_request: NamedItem
     verdict: WordedVerdict
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
 class SendingStep:
     """A way to send a comment to the agent of ``item``."""
 
@@ -189,7 +193,7 @@ class SendingStep:
     """The agent's open question, if the step is to answer that."""
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
 class UnansweredComment:
     """A comment of a person with rights on ``item``, which no agent has worked on."""
 
@@ -202,7 +206,7 @@ class UnansweredComment:
     """One of them is enough."""
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
 class UnchangedAnswer:
     """The reply of an agent that changed nothing for ``remarks``."""
 
@@ -214,7 +218,7 @@ class UnchangedAnswer:
     """The command with which a person insists."""
 
 
-@dataclass(frozen=True)
+@frozen.dataclass(frozen=True, slots=True)
 class UnseenImage:
     item: NamedItem
     url: str
@@ -222,7 +226,7 @@ class UnseenImage:
     address: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
 class Conversation:
     """What agents did not get, and what they have answered without a change."""
 

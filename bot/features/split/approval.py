@@ -15,13 +15,13 @@ from bot.features.split.entry_order import MAX_FILED_ISSUES
 from bot.features.split.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.inheritance import inherit_needs
-from bot.features.split.lookups import find_filed_lines
 from bot.features.split.names import (
     list_destination_repos,
     resolve_item_name,
     resolve_repository_name,
     split_repository_field,
 )
+from bot.features.split.open_lines import find_filed_lines
 from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.rights import fetch_write_rights

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import LeftOut, Passage, ProposedIssue
-from bot.features.split.lookups import find_filed_lines, list_lines_without_work, map_open_lines_to_starts
+from bot.features.split.open_lines import find_filed_lines, list_lines_without_work, map_open_lines_to_starts
 from bot.features.split.passages.filed import find_filed_passages
 from bot.features.split.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
 from bot.features.split.passages.whole_plan import read_whole_plan

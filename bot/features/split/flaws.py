@@ -1,8 +1,8 @@
 """Defines the flaws that a proposal can have."""
 
-from dataclasses import dataclass
 from enum import StrEnum
 
+from bot.frozen import dataclass
 from bot.vocabulary import IssueId
 
 

@@ -11,7 +11,7 @@ from itertools import count
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue, Verdict
 from bot.features.split.left_out import render_as_code
-from bot.features.split.lookups import map_open_lines_to_starts
+from bot.features.split.open_lines import map_open_lines_to_starts
 from bot.features.split.texts import TEXTS
 from bot.features.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.split.without_model.line_order import LineGroup

@@ -21,12 +21,10 @@ from bot.features.split.choice.rule import RepositoryChoice
 from bot.features.split.choice.thread import add_choice_remarks, choose_for_draft
 from bot.features.split.empty_plan import should_close_plan
 from bot.features.split.facts import SPLITS
-from bot.features.split.lookups import SplitLookups
 from bot.features.split.planner_choice import choose_planning_profile
 from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wish import read_wish
-from bot.features.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
@@ -39,6 +37,7 @@ from bot.state.feature_tables.wishes import WishStage, find_wish_of_draft
 from bot.vocabulary import DraftId, IssueId
 
 if TYPE_CHECKING:
+    from bot.features.split.lookups import SplitLookups
     from bot.features.split.without_model.shares import FilesByRepo
     from bot.features.split.writer import RenderedProposal
 
@@ -105,7 +104,7 @@ class SplitRunner(DraftRunner):
         is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR and not brief.issues_at_work
         return await planning.make_proposal(is_from_terminal=is_from_terminal)
 
-    async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> "FilesByRepo":
+    async def _fetch_files(self, brief: Brief, lookups: "SplitLookups") -> "FilesByRepo":
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
         from bot.features.split.without_model.unit_splitter import UnitSplitter
 
@@ -117,6 +116,7 @@ class SplitRunner(DraftRunner):
         """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text."""
         from bot.features.split import writer
         from bot.features.split.dependencies.section import add_dependency_section, describe_refused_dependencies
+        from bot.features.split.lookups import SplitLookups
         from bot.features.split.manual_steps import add_manual_steps
         from bot.features.split.outdated.section import add_outdated_section
         from bot.features.split.outside_users import propose_user_issues
@@ -187,6 +187,8 @@ class SplitRunner(DraftRunner):
 
     async def _log_wish_answer(self, draft_id: DraftId, finished: Finished, verified: VerifiedProposal | None) -> bool:
         """Log what the planner does about a wish, and return whether a proposal follows. Raises NoDraft."""
+        from bot.features.split.wishes.planning import build_answer_step, check_answer
+
         context = self._context
         draft, brief = self._require_draft_and_brief(draft_id)
         plan = draft.item
@@ -204,8 +206,10 @@ class SplitRunner(DraftRunner):
         await context.wait_for_decision(cause)
         return self._get_unwritten_draft(draft_id) is not None
 
-    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> RepositoryChoice:
+    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: "SplitLookups") -> RepositoryChoice:
         """Build the planner's brief, log it as the first step, and return its repositories. Raises NoDraft."""
+        from bot.features.split.wishes.planning import add_issues_at_work
+
         context = self._context
         item = draft.item
         if draft.is_plan and context.catch_up_on_uses:

@@ -1,7 +1,7 @@
 """Defines a proposal that has passed verification, and how an issue is taken out of it."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.crews.proposal import (
     LeftOut,
@@ -9,6 +9,7 @@ from bot.crews.proposal import (
     ProposedIssue,
 )
 from bot.features.split.flaws import ProposalProblem
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import FactId, IssueId, RepoId

@@ -7,7 +7,7 @@ plan's readers may not see has the same flaw as one that does not exist.
 import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
@@ -38,6 +38,7 @@ from bot.features.split.repositories import list_chosen_repositories
 from bot.features.split.text_check import TextChecker, join_quotable_texts
 from bot.features.split.verified import CheckedIssue, VerifiedProposal
 from bot.features.split.wording import normalize_to_words
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.state.feature_tables.agents import get_configured_profiles

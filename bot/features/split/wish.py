@@ -14,7 +14,7 @@ from bot.crews.split.step_order import find_last_proposal
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.split import comment
-from bot.features.split.lookups import map_open_lines_to_starts
+from bot.features.split.open_lines import map_open_lines_to_starts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span

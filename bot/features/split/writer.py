@@ -20,8 +20,8 @@ from bot.features.split.coverage import PlanCoverage
 from bot.features.split.earlier_work.waits import describe_waits
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.left_out import render_as_code, render_left_out_sections
-from bot.features.split.lookups import map_open_lines_to_starts
 from bot.features.split.names import abridge_repositories, resolve_repository_name
+from bot.features.split.open_lines import map_open_lines_to_starts
 from bot.features.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.split.repositories import list_chosen_repositories, list_plan_repositories
 from bot.features.split.summaries import list_shorter_forms, remove_flawed_lines

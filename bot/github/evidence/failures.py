@@ -5,10 +5,11 @@ Jobs are found through the workflow runs too, since a fine-grained token cannot 
 
 import asyncio
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, TypeVar
 
+from bot.frozen import dataclass
 from bot.github import ci
 from bot.github.changes import ListEndpoint
 from bot.github.evidence.job_log import extract_failed_step_lines

@@ -1,8 +1,8 @@
 """A sliding window over what was spent of an allowance."""
 
 from collections import deque
-from dataclasses import dataclass, field
 
+from bot.frozen import dataclass, field
 from bot.vocabulary import Duration, Instant
 
 

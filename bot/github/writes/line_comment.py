@@ -5,9 +5,9 @@ It gives no verdict, since nobody can request changes on their own pull request.
 https://docs.github.com/rest/pulls/comments#create-a-review-comment-for-a-pull-request
 """
 
-from dataclasses import dataclass
 from functools import partial
 
+from bot.frozen import dataclass
 from bot.github.files.comparison import (
     CommitComparison,
     PullCommitRange,

@@ -4,9 +4,9 @@ Times are passed as values: nothing in this file, or in the code that performs a
 """
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass, field
 
 from bot.errors import BrokenInvariant
+from bot.frozen import dataclass, field
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.read_round import RunConcurrently, run_in_turn
@@ -116,9 +116,9 @@ class WriteTask:
     """The repository of a link's target."""
     tries: EarlierAttempts = EarlierAttempts()
     timeouts: WriteTimeouts = WriteTimeouts()
-    send: SendCall = field(default=_refuse_to_send, compare=False)
+    send: SendCall = _refuse_to_send
     """Sends one call, without retries. Before the first write, it records in the log that the action begins."""
-    run_concurrently: RunConcurrently = field(default=run_in_turn, compare=False)
+    run_concurrently: RunConcurrently = run_in_turn
 
 
 @dataclass(frozen=True, slots=True)

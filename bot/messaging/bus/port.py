@@ -5,9 +5,9 @@ raises Outage if the bus does not work at present, and may be called again later
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import Protocol
 
+from bot.frozen import dataclass
 from bot.vocabulary import DAY, Duration
 
 MAX_MESSAGE_BYTES = 64 * 1024

@@ -8,7 +8,7 @@ are written only once for all buses.
 import random
 import uuid
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import IntEnum, StrEnum
 from typing import TypeVar
 
@@ -16,6 +16,7 @@ import structlog
 
 from bot.backoff import compute_backoff
 from bot.errors import BrokenInvariant, Outage
+from bot.frozen import dataclass
 from bot.messaging.bus.port import Bus
 from bot.record import codec
 from bot.vocabulary import Duration, Instant

@@ -5,13 +5,13 @@ The module has no side effects.
 
 import json
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import Any
 
 from bot.config.values import quote_for_error
 from bot.errors import UserMistake
+from bot.frozen import dataclass
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, FeedEvent
 from bot.record import codec
 from bot.record.plain import from_plain

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import count
 from typing import Any
 
@@ -12,6 +12,7 @@ from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
 from bot.errors import Misconfigured
+from bot.frozen import dataclass
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import JobPerformer, ProgressCallback

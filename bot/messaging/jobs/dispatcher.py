@@ -6,13 +6,13 @@ match them. In a group, only the leader has such coroutines, and only the leader
 
 import asyncio
 from contextlib import suppress
-from dataclasses import dataclass
 from time import monotonic
 from typing import Any, Protocol
 
 import structlog
 
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.messaging.bus.queue import MAX_JOBS, JobQueue, JobState, QueuedJob
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
 from bot.messaging.jobs.worker import JobAssignment, JobStage, Report, ReportReply

@@ -3,11 +3,12 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 from typing import Any, Protocol, cast
 
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
+from bot.frozen import dataclass
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration
 

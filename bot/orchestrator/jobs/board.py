@@ -6,11 +6,10 @@ agents use. Silence is counted in checks, so that a laptop's sleep counts as one
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from typing import Any
 
 from bot.backoff import compute_backoff
-from bot.frozen import replace
+from bot.frozen import dataclass, replace
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
 from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.jobs.rights import find_job_obstacle

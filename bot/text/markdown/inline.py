@@ -6,7 +6,6 @@ wraps its rules and records where each construct is. It never decides about Mark
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
 from enum import Enum
 from functools import cache
 from html import unescape
@@ -17,6 +16,7 @@ from markdown_it.rules_inline import StateInline, autolink, backtick, entity, es
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
+from bot.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 InlineRule = Callable[[StateInline, bool], bool]

@@ -10,7 +10,7 @@ from bot.text.order.sections import LineOrCellPassage, PlanSection
 
 def compile_line_wrapped_regex(pattern: str) -> re.Pattern[str]:
     """Compile a pattern that ignores case, after removing the line breaks and indentation of its source."""
-    return re.compile(re.sub(r"\n *", "", pattern), re.IGNORECASE)
+    return compile_lazily(re.sub(r"\n *", "", pattern), re.IGNORECASE)
 
 
 AFTER_PHRASE = compile_line_wrapped_regex(

@@ -5,8 +5,8 @@ It accounts for every word in a table's column of dependencies, and for unknown 
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 
+from bot.frozen import dataclass, field
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument

@@ -3,8 +3,8 @@
 import re
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mention_roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or

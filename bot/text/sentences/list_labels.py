@@ -2,8 +2,9 @@
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from bot.frozen import dataclass
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily

@@ -244,10 +244,10 @@ _INTENTION_WORDS = make_word_set("rebase rebased rebasing merge land put ll")
 _CLAUSE_ENDS = CLAUSE_ENDS - {":", "("}
 _OWN_ITEM_WORDS = OWN_ITEM_WORDS - {"it", "us", "i", "we"}
 
-_COMPILED_RULES_BEFORE = [(re.compile(pattern), word) for pattern, word in _RULES_BEFORE_ITEMS]
-_COMPILED_RULES_AFTER = [(re.compile(pattern), word) for pattern, word in _RULES_AFTER_ITEMS]
+_COMPILED_RULES_BEFORE = [(compile_lazily(pattern), word) for pattern, word in _RULES_BEFORE_ITEMS]
+_COMPILED_RULES_AFTER = [(compile_lazily(pattern), word) for pattern, word in _RULES_AFTER_ITEMS]
 _COMPILED_RULES_AROUND = [
-    (re.compile(before), re.compile(after), word, sure) for before, after, word, sure in _RULES_AROUND_ITEMS
+    (compile_lazily(before), compile_lazily(after), word, sure) for before, after, word, sure in _RULES_AROUND_ITEMS
 ]
 
 

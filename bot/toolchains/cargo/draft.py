@@ -3,11 +3,10 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 
-import tomlkit
-
 from bot.toolchains.cargo.lock import LOCK_FILE, LockEntry, list_entries
 from bot.toolchains.cargo.workspace import map_crates
 from bot.toolchains.project_command import Command
+from bot.toolchains.toml_writing import format_toml
 from bot.toolchains.toolchain import MoveRequest, MoveTarget
 from bot.toolchains.unchecked import parse_toml
 
@@ -32,7 +31,7 @@ def draft_lock(request: MoveRequest, releases: Mapping[str, str]) -> tuple[str, 
         loosened = [entry.id for entry in entries_by_id.values() if entry.is_from_registry]
         tables.append({"name": _PLACEHOLDER, "version": "0.0.0", "source": registries[0], "dependencies": loosened})
     scope = ("--package", _PLACEHOLDER) if registries else ("--workspace",)
-    return tomlkit.dumps({**parse_toml(text), "package": tables}), ("cargo", "update", *scope)
+    return format_toml({**parse_toml(text), "package": tables}), ("cargo", "update", *scope)
 
 
 def _adopt_tried_entries(

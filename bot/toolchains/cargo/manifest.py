@@ -3,14 +3,12 @@
 import re
 from collections.abc import Collection, MutableMapping
 from copy import deepcopy
-from dataclasses import dataclass
 from typing import Any
 
-import tomlkit
-from tomlkit.exceptions import TOMLKitError
-
+from bot.frozen import dataclass
 from bot.toolchains.cargo.versions import raise_lower_bound
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
+from bot.toolchains.toml_writing import format_toml, make_toml_string, parse_toml_with_layout
 from bot.toolchains.unchecked import Table, as_table, get_text, omit_keys, parse_toml
 
 MANIFEST = "Cargo.toml"
@@ -84,6 +82,8 @@ def _replace_settings(manifest: Table, declaration: Declaration, settings: Table
 
 def move_declaration(text: str, declaration: Declaration, target: str) -> str:
     """Return the text of a manifest in which ``declaration`` has moved to ``target``, with its layout as it was."""
+    from tomlkit.exceptions import TOMLKitError  # noqa: PLC0415 only a runner writes TOML
+
     settings = _move_settings(declaration, target)
     if settings == declaration.settings:
         return text
@@ -95,7 +95,7 @@ def move_declaration(text: str, declaration: Declaration, target: str) -> str:
 
 
 def _write_settings(text: str, declaration: Declaration, settings: Table) -> str:
-    document = tomlkit.parse(text)
+    document = parse_toml_with_layout(text)
     table: Any = document
     for key in declaration.keys[:-1]:
         table = table[key]
@@ -107,26 +107,26 @@ def _write_settings(text: str, declaration: Declaration, settings: Table) -> str
     else:
         key = next((key for key in _REFERENCE_KEYS if key in declaration.settings), "rev")
         _set_text(table[name], key, _MARKER)
-        marked = tomlkit.dumps(document)
+        marked = format_toml(document)
         if key not in declaration.settings:  # tomlkit ends a new key in its own way.
             line_end = "\r\n" if "\r\n" in text else "\n"
             marked = marked.replace(f'{_MARKER}"\n', f'{_MARKER}"{line_end}').replace(f'{_MARKER}"}}', f'{_MARKER}" }}')
         # tomlkit cannot rename a key in its place.
         return re.sub(rf"{key}(\W+){_MARKER}", rf"rev\g<1>{settings['rev']}", marked)
-    return tomlkit.dumps(document)
+    return format_toml(document)
 
 
 def _set_text(table: MutableMapping[str, Any], key: str, value: str) -> None:
     """Set ``key`` to ``value``, with the kind of quotes that it had."""
-    is_literal = key in table and tomlkit.item(table[key]).as_string().startswith("'") and "'" not in value
-    table[key] = tomlkit.string(value, literal=is_literal)
+    is_literal = isinstance(table.get(key), str) and table[key].as_string().startswith("'") and "'" not in value
+    table[key] = make_toml_string(value, literal=is_literal)
 
 
 def add_patch(text: str, registry: str, crate: str, folder: str) -> str:
     """Return a manifest for a trial, in which ``folder`` takes the place of the ``crate`` from ``registry``."""
     manifest = parse_toml(text)
     patches = {**as_table(manifest, "patch", registry), crate: {"path": folder}}
-    return tomlkit.dumps({**manifest, "patch": {**as_table(manifest, "patch"), registry: patches}})
+    return format_toml({**manifest, "patch": {**as_table(manifest, "patch"), registry: patches}})
 
 
 def moves_only_in_manifest(before: str, after: str, crates: Collection[str]) -> bool:

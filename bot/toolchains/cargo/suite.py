@@ -4,14 +4,13 @@ import re
 import tomllib
 from collections.abc import Collection
 
-import tomlkit
-
 from bot.toolchains.cargo.reach import list_cargo_reach
 from bot.toolchains.cargo.suite_output import READERS
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import Change, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, graft_settings
+from bot.toolchains.toml_writing import format_toml
 
 _INLINE_TEST = re.compile(r"#!?\[[^\]\n]{0,80}test\b|//[/!] *```")
 _SETTING_KEYS = ("test", "doctest", "harness", "autotests", "default-members")
@@ -23,7 +22,7 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
 
     document = tomllib.loads(new)
     grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
-    return None if grafted == document else tomlkit.dumps(grafted)
+    return None if grafted == document else format_toml(grafted)
 
 
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:

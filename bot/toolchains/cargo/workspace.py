@@ -1,8 +1,9 @@
 """Lists the crates of a repository, and their dependencies."""
 
 import posixpath
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from bot.frozen import dataclass
 from bot.toolchains.cargo.manifest import MANIFEST, Declaration, list_declarations
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml

@@ -1,8 +1,8 @@
 """Works out how ``link.cjs`` builds a stand-in: where it installs, what it builds first, and against which siblings."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.toolchains.node.link_sources import read_all_members
 from bot.toolchains.node.package_json import list_dependencies, read_manifest
 from bot.toolchains.toolchain import StandIn

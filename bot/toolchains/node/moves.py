@@ -3,8 +3,9 @@
 import json
 import posixpath
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
+from bot.frozen import dataclass, field
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.package_json import MANIFEST, SECTIONS, format_json, parse_json, read_manifest

@@ -2,9 +2,9 @@
 
 import json
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
 from itertools import pairwise
 
+from bot.frozen import dataclass
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version

@@ -3,9 +3,9 @@
 import posixpath
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
 from pathlib import PureWindowsPath
 
+from bot.frozen import dataclass, field
 from bot.toolchains.python.requirements import (
     GIT_REF_KEYS,
     NAME_PATTERN,

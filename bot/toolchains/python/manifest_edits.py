@@ -6,9 +6,6 @@ from collections.abc import Collection, Iterable, Sequence
 from itertools import permutations
 from pathlib import PurePosixPath
 
-import tomlkit
-from tomlkit.exceptions import TOMLKitError
-
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.requirements import (
     Requirement,
@@ -18,11 +15,14 @@ from bot.toolchains.python.requirements import (
     locate_toml_requirements,
 )
 from bot.toolchains.python.version_ranges import replace_span
+from bot.toolchains.toml_writing import format_toml, make_toml_string, parse_toml_with_layout
 from bot.toolchains.unchecked import parse_toml
 
 
 def rewrite_requirements(path: str, text: str, wanted: Sequence[str]) -> str:
     """Return the manifest ``text`` with a range or commit from ``wanted`` for each item of ``list_requirements``."""
+    from tomlkit.exceptions import TOMLKitError  # noqa: PLC0415 only a runner writes TOML
+
     if [item.wanted for item in list_requirements(path, text)] == [*wanted]:
         return text
     if PurePosixPath(path).name == "pyproject.toml":
@@ -46,8 +46,8 @@ def _rewrite_line(line: str, requirement: Requirement, wanted: str) -> str:
 
 def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
     mark = "\ufeff" if text.startswith("\ufeff") else ""
-    document = tomlkit.parse(text.removeprefix(mark))
-    unedited = mark + tomlkit.dumps(document)
+    document = parse_toml_with_layout(text.removeprefix(mark))
+    unedited = mark + format_toml(document)
     for (requirement, parent, key), new in zip([*locate_toml_requirements(document)], wanted, strict=True):
         if new == requirement.wanted:
             continue
@@ -55,8 +55,8 @@ def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
             model, value = parent[key], _rewrite_line(str(parent[key]), requirement, new)
         else:
             model, value = parent.get(key, parent["git"]), new
-        parent[key] = tomlkit.string(value, literal=model.as_string().startswith("'"))
-    edited = _restore_order(text, unedited, mark + tomlkit.dumps(document))
+        parent[key] = make_toml_string(value, literal=model.as_string().startswith("'"))
+    edited = _restore_order(text, unedited, mark + format_toml(document))
     for commit in filter(is_commit_id, wanted):
         # tomlkit cannot rename a key in its place, and omits the spaces around a new one in an inline table.
         edited = re.sub(rf"""\b(?:tag|branch)(?=["']?[ \t]*=[ \t]*["']{commit})""", "rev", edited)

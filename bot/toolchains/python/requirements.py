@@ -4,7 +4,6 @@ import ast
 import posixpath
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from itertools import accumulate
 from pathlib import PurePosixPath, PureWindowsPath
 from typing import Any
@@ -12,6 +11,7 @@ from urllib.parse import parse_qs
 
 from packaging.version import InvalidVersion, Version
 
+from bot.frozen import dataclass
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 

@@ -5,8 +5,6 @@ import re
 import tomllib
 from collections.abc import Collection, Iterator
 
-import tomlkit
-
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
 from bot.toolchains.python.reach import list_pytest_reach
 from bot.toolchains.python.suite_output import READERS
@@ -14,6 +12,7 @@ from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, format_ini, graft_settings, parse_ini
+from bot.toolchains.toml_writing import format_toml
 
 _TOML_SETTING = re.compile(
     r"(?:tool/(?:pytest|coverage|tox|poe|taskipy|pdm/scripts|hatch/envs/[^/]+/scripts)|project/entry-points/pytest11)/"
@@ -39,7 +38,7 @@ def _restore_toml(earlier: str, new: str, _scripts: Collection[str]) -> str | No
 
     document = tomllib.loads(new)
     grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
-    return None if grafted == document else tomlkit.dumps(grafted)
+    return None if grafted == document else format_toml(grafted)
 
 
 def _restore_ini(earlier: str, new: str, _scripts: Collection[str]) -> str | None:

@@ -2,9 +2,10 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from urllib.parse import parse_qs, unquote
 
+from bot.frozen import dataclass
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.requirements import (
     GIT_REF_KEYS,

@@ -5,8 +5,6 @@ import posixpath
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-import tomlkit
-
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.exports import list_exports
 from bot.toolchains.python.moves import (
@@ -21,6 +19,7 @@ from bot.toolchains.python.moves import (
 )
 from bot.toolchains.python.requirements import normalize_name, parse_version
 from bot.toolchains.python.uv_lock import LockedPackage, read_locked_packages
+from bot.toolchains.toml_writing import format_toml
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, PinMove, ProjectFiles
 from bot.toolchains.unchecked import as_list, as_table, parse_toml
 
@@ -77,7 +76,7 @@ def _redirect_to_builds(manifests: Mapping[str, str], packages: Collection[str])
             settings["constraint-dependencies"] = [*constraints, BUILDS_PLACEHOLDER]
         if path == "pyproject.toml" or sources != declared:
             tools = {**as_table(document, "tool"), "uv": {**settings, "sources": sources}}
-            texts[path] = tomlkit.dumps({**document, "tool": tools})
+            texts[path] = format_toml({**document, "tool": tools})
     return texts
 
 

@@ -3,10 +3,10 @@
 import posixpath
 import re
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
+from bot.frozen import dataclass
 from bot.toolchains.suites.change import FileRole
 
 WRAPPERS = {

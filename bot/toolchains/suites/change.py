@@ -2,9 +2,9 @@
 
 import codecs
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from bot.frozen import dataclass, field
 from bot.toolchains.project_command import ProjectCommand
 
 

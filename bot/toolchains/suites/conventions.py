@@ -1,9 +1,9 @@
 """Defines what a row of the table of toolchains knows about tests."""
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
 from typing import BinaryIO
 
+from bot.frozen import dataclass, field
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import Call, Step
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole

@@ -1,8 +1,8 @@
 """Reads the Test Anything Protocol, which Node's runner, tape, Bats and many scripts print."""
 
 import re
-from dataclasses import dataclass, field
 
+from bot.frozen import dataclass, field
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, RunCounts
 
 _POINT = re.compile(r"( *)(not )?ok(?: (\d+))?(?:(?: -)? (?! )(.*))?")

@@ -3,9 +3,10 @@
 import posixpath
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cache
 
+from bot.frozen import dataclass
 from bot.toolchains.go.row import Go
 from bot.toolchains.go.workspace import MANIFEST, is_module_of, read_file
 from bot.toolchains.lock_files import is_lock_file

@@ -8,7 +8,7 @@ import pytest
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.split.lookups import list_lines_without_work
+from bot.features.split.open_lines import list_lines_without_work
 from bot.features.split.verified import VerifiedProposal
 from bot.features.split.verify import verify_proposal
 from bot.orchestrator.say.audience import Audience

@@ -1,7 +1,7 @@
 """Selects what is worth a message: among the things that need the user, and the merges that have ended."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.features.awareness.needs import Entry, NeedKind
 from bot.features.awareness.open_work import OpenWork
@@ -10,6 +10,7 @@ from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.finder import find_approval_subject
 from bot.features.runs.turns.pulls import find_pull_cause
 from bot.features.runs.workflows.waiting import name_version
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account

@@ -1,11 +1,11 @@
 """Defines the inputs and the results of team formation and task assignment. Names are compared exactly."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Annotated, TypedDict
 
 from bot.api.arguments import CommandLineOption
+from bot.frozen import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@
 
 import asyncio
 from collections import Counter
-from dataclasses import dataclass, field
 
 from bot.api.arguments import NameArguments
 from bot.api.caller import Caller, build_caller
@@ -15,7 +14,7 @@ from bot.errors import UserMistake
 from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
 from bot.features.claims.teams.team_input import RosterCandidate, count_worker_loads
-from bot.frozen import replace
+from bot.frozen import dataclass, field, replace
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.jsonrpc import Nothing
 from bot.record.clients import ApiTokenGrant

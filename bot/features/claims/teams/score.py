@@ -3,7 +3,6 @@
 import math
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
 from functools import reduce
 from heapq import heappop, heappush
 from operator import add
@@ -11,6 +10,7 @@ from operator import add
 from bot.errors import UserMistake
 from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix, scale_skill_levels, validate_and_sort_input
 from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances, TeamScoreWeights
+from bot.frozen import dataclass
 
 MAX_REPOSITORIES = 200
 

@@ -2,7 +2,6 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
 
@@ -10,6 +9,7 @@ from bot.features.claims.barriers import collect_required_skills, collect_roster
 from bot.features.claims.teams.fit import MAX_TASKS
 from bot.features.claims.teams.model import AssignableTask, AssignableWorker, Distances
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, get_offered_worker
+from bot.frozen import dataclass
 from bot.record.policy import MAX_SKILL_LEVEL, WorkerSkillProfile
 from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull

@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from dataclasses import dataclass, field
 from typing import cast
 
 from bot.api.arguments import JsonObject
@@ -20,6 +19,7 @@ from bot.features.claims.tools.finished_blockers import describe_blocker_progres
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.features.claims.tools.wishes import list_early_wishes
+from bot.frozen import dataclass, field
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members

@@ -5,7 +5,7 @@ The texts come from GitHub, not from the log.
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from typing import TypedDict
 
 from bot.api.arguments import JsonObject
@@ -17,6 +17,7 @@ from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.features.claims.tools.arguments import ContextReport, PullEntry
 from bot.features.claims.tools.comment_handover import CommentHandover
 from bot.features.claims.tools.repair_instructions import list_repair_instructions
+from bot.frozen import dataclass, field
 from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull

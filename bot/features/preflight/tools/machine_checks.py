@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
 from itertools import count
 
 from bot.api.caller import Caller
@@ -15,7 +14,7 @@ from bot.features.preflight.tools.posting import OneResultJob
 from bot.features.preflight.tools.repositories import resolve_repository
 from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
 from bot.features.runs.jobs.arguments import MACHINE_PROFILE
-from bot.frozen import replace
+from bot.frozen import dataclass, field, replace
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.orchestrator.jobs.rights import find_job_obstacle

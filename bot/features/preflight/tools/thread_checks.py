@@ -1,6 +1,6 @@
 """Makes preflights for the readers of a plan's thread. Only the leader runs this."""
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.api.caller import Caller, build_caller
 from bot.features.preflight.in_proposal.worker import CheckConditions
@@ -8,6 +8,7 @@ from bot.features.preflight.report import Preflight, PreflightRequest
 from bot.features.preflight.tools.outside_users import map_outside_users
 from bot.features.preflight.tools.repositories import list_work_repositories
 from bot.features.preflight.tools.service import PreflightService
+from bot.frozen import dataclass
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.ports import Ports

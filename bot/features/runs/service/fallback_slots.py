@@ -1,7 +1,6 @@
 """Lets a slot ask for work in the name of each fallback of its profile, with that one's rights and limits."""
 
 from contextlib import suppress
-from dataclasses import dataclass
 from dataclasses import replace as replace_fields
 
 from bot.api.caller import Caller, build_caller
@@ -9,6 +8,7 @@ from bot.errors import UserMistake
 from bot.features.runs import arguments as types
 from bot.features.runs.service.known_runners import describe_runner
 from bot.features.runs.turns.live_facts import Runner
+from bot.frozen import dataclass
 from bot.record.clients import ApiTokenGrant
 
 

@@ -1,13 +1,12 @@
 """Remembers what the runners' requests for work show and the log does not: who is asking, and for which work."""
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
 
 from bot.api.caller import Caller
 from bot.features.runs import arguments as types
 from bot.features.runs.service.units import convert_limits_to_settings
 from bot.features.runs.turns.live_facts import Runner
-from bot.frozen import replace
+from bot.frozen import dataclass, field, replace
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
 from bot.state.feature_tables.run_requests import find_script

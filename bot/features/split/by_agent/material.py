@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
@@ -13,6 +12,7 @@ from bot.features.split.earlier_work.mentions import list_repositories_meant_by_
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.passages import footer
 from bot.features.split.repositories import find_named_repositories, list_plan_repositories
+from bot.frozen import dataclass
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import InputFile, ReadingCheckout

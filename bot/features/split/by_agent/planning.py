@@ -17,8 +17,9 @@ from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.features.split.by_agent import material, prompt
 from bot.features.split.by_agent.planning_job import build_planning_job
 from bot.features.split.by_agent.steps import CoveredRepos, PlanningSteps
-from bot.features.split.lookups import SplitLookups, map_open_lines_to_starts
+from bot.features.split.lookups import SplitLookups
 from bot.features.split.names import list_destination_repos, resolve_repository_field
+from bot.features.split.open_lines import map_open_lines_to_starts
 from bot.features.split.passages.whole_plan import read_whole_plan
 from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.runtime.context import WorkerContext

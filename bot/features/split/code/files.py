@@ -5,8 +5,8 @@ GitHub's own search is not used, since it misses fresh and private code.
 
 import codecs
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
 
+from bot.frozen import dataclass, field
 from bot.github.files import tree
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.files.tree import FileTree

@@ -3,8 +3,8 @@
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_invisible_characters
 

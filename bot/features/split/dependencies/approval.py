@@ -1,9 +1,8 @@
 """Reads the ticked dependencies of a proposal, which people may have edited, and checks them again."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from bot.features.split import comment
-from bot.features.split.dependencies.new_issues import list_existing_blockers
 from bot.features.split.dependency_check import DependencyCheck
 from bot.features.split.facts import NewDependency, SplitPart
 from bot.features.split.names import resolve_item_name
@@ -56,3 +55,14 @@ def check_ticked_dependencies(
         elif len(check.accepted) > len(dependencies):
             dependencies.append(NewDependency(row.key, check.accepted[-1]))
     return TickedDependencies(tuple(new_issues.values()), tuple(dependencies), tuple(mistakes))
+
+
+def list_existing_blockers(key: str, written: comment.Read, audience: Audience) -> Iterator[IssueId]:
+    """List the existing items that the proposed issue ``key`` waits for, also through other proposed ones."""
+    needs = written.unticked_needs | {issue.key: issue.needs for issue in written.issues}
+    names = [key]
+    for name in names:
+        if name in needs:
+            names += [need for need in needs[name] if need not in names]
+        elif item := resolve_item_name(name, audience):
+            yield item

@@ -6,8 +6,9 @@ That work is either a new issue of a proposal or another existing item.
 from collections.abc import Iterator
 
 from bot.features.split import comment
+from bot.features.split.dependencies.approval import list_existing_blockers
 from bot.features.split.dependency_check import DependencyCheck
-from bot.features.split.names import resolve_item_name, resolve_repository_name
+from bot.features.split.names import resolve_repository_name
 from bot.features.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
@@ -53,14 +54,3 @@ def list_missing_dependency_links(plan: IssueId, audience: Audience) -> Iterator
     for item, blocker, words in PlanLines(plan, source, audience).list_stated_dependencies():
         if blocker not in find_reachable(item, audience.work.list_awaited_items):
             yield Link(item, Relation.DEPENDS_ON, blocker), words
-
-
-def list_existing_blockers(key: str, written: comment.Read, audience: Audience) -> Iterator[IssueId]:
-    """List the existing items that the proposed issue ``key`` waits for, also through other proposed ones."""
-    needs = written.unticked_needs | {issue.key: issue.needs for issue in written.issues}
-    names = [key]
-    for name in names:
-        if name in needs:
-            names += [need for need in needs[name] if need not in names]
-        elif item := resolve_item_name(name, audience):
-            yield item

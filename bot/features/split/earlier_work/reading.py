@@ -1,7 +1,6 @@
 """Describes for a planner the items that a plan names, with their issues, pull requests and diffs."""
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
@@ -12,6 +11,7 @@ from bot.features.merging.remote_repository import find_remote_repository
 from bot.features.split.code.tools import CodeTools
 from bot.features.split.earlier_work.changes import fetch_changes, render_diff
 from bot.features.split.earlier_work.mentions import find_named_items, list_item_with_parts
+from bot.frozen import dataclass
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code

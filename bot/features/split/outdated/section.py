@@ -10,7 +10,7 @@ from bot.features.drafts.proposal_check import find_placement_flaw, find_text_fl
 from bot.features.split.dependencies.section import render_intro_without_issues
 from bot.features.split.facts import SPLIT_ISSUES
 from bot.features.split.left_out import render_as_code
-from bot.features.split.lookups import find_filed_lines
+from bot.features.split.open_lines import find_filed_lines
 from bot.features.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
 from bot.features.split.passages.filed import find_changed_passages
 from bot.features.split.passages.whole_plan import read_whole_plan

@@ -3,10 +3,11 @@
 import re
 from collections import Counter
 from collections.abc import Container, Mapping, Sequence
-from dataclasses import dataclass
 
 from markdown_it import MarkdownIt
 from markdown_it.tree import SyntaxTreeNode
+
+from bot.frozen import dataclass
 
 MIN_SIMILARITY_IF_MOVED = 0.7
 """The share of its words that an anchor must keep to be recognised in another place."""

@@ -4,11 +4,11 @@ What an outline omits belongs to the heading or the lone step above it, and is m
 """
 
 from collections.abc import Container, Iterator, Sequence
-from dataclasses import dataclass, field
 from difflib import SequenceMatcher
 from itertools import pairwise, zip_longest
 
 from bot.features.split.passages.anchors import list_anchors, match_anchors
+from bot.frozen import dataclass, field
 
 _SHOWN = " "
 _OMITTED = "+"

@@ -1,6 +1,6 @@
 """Tells the planner where the plan of a wish stands, and checks its answer."""
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
@@ -15,6 +15,7 @@ from bot.features.split.verified import VerifiedProposal
 from bot.features.split.wishes.inbounds import WishAdvanced
 from bot.features.split.wishes.steps import address_wish, hand_over
 from bot.features.split.wishes.watcher import fetch_permitted_repos
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import read_span

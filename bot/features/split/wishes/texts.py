@@ -1,12 +1,12 @@
 """Words what became of a wish, for GitHub, the review and the log."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 from typing import ClassVar
 
 from bot.features.claims.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.features.split.wishes.inbounds import WishAdvanced, WishSubmitted
+from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.kind import kind

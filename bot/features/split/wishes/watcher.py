@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 
 from bot.api.attributed_text import TextTrustChecker
-from bot.features.split.lookups import SplitLookups
 from bot.features.split.planner_choice import has_planner
 from bot.features.split.wishes import steps
 from bot.features.split.wishes.inbounds import WishAdvanced
@@ -86,6 +85,8 @@ class WishWatcher(FeatureWorker):
         return wish.is_unanswered and any(read_span(other.words, context.words) == words for other in later)
 
     async def _route_without_planner(self, plan: IssueId, wish: Wish) -> WishAdvanced:
+        from bot.features.split.lookups import SplitLookups  # noqa: PLC0415 a bot that never splits saves its memory
+
         context = self._context
         concerned = steps.list_default_recipients(plan, context.state)
         permitted = await fetch_permitted_repos(wish, concerned, SplitLookups(plan, context, self._gather_dependencies))

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 
 from bot.features.split.facts import SPLIT_ISSUES
-from bot.features.split.lookups import list_lines_without_work
+from bot.features.split.open_lines import list_lines_without_work
 from bot.features.split.passages.filed import find_filed_passages
 from bot.features.split.passages.whole_plan import WholePlan
 from bot.features.split.without_model.plan_lines import PlanLines

@@ -8,7 +8,7 @@ from functools import cache
 from bot.crews.brief import Brief
 from bot.crews.proposal import Passage, ProposedIssue
 from bot.features.split.left_out import render_as_code
-from bot.features.split.lookups import map_open_lines_to_starts
+from bot.features.split.open_lines import map_open_lines_to_starts
 from bot.features.split.passages.ranges import join_ranges
 from bot.features.split.passages.whole_plan import WholePlan, read_whole_plan
 from bot.features.split.texts import TEXTS
