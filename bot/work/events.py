@@ -84,7 +84,7 @@ class WorkTransition:
         """
         known_items = self.after.state.items
         for item, fingerprint_differs in self.items.items():
-            if not fingerprint_differs or item not in known_items:
+            if item not in known_items or not (fingerprint_differs or _find_cancelling_repos(item, self.after)):
                 continue
             for viewers in self._group_viewers(item):
                 yield from self._compare_blocker_paths(item, viewers)
@@ -93,8 +93,8 @@ class WorkTransition:
         """Yield the paths from ``item`` to its blockers that were added, and then those that were removed,
         for ``viewers``.
         """
-        before = _find_blocker_paths(item, self.before, self.after, viewers)
-        after = _find_blocker_paths(item, self.after, self.before, viewers)
+        before = _find_blocker_paths(item, self.before, viewers)
+        after = _find_blocker_paths(item, self.after, viewers)
         repos_by_path = before | after
         current_paths = {*before}
         for changed_paths in (after.keys() - before, before.keys() - after):
@@ -117,7 +117,7 @@ class WorkTransition:
         """
         for item in self.items:
             for viewers, excluding_groups in self._find_viewers_for_whom_item_is_ready(item):
-                for obstacle, repos in _list_obstacles_to_readiness(item, self.before, self.after, viewers):
+                for obstacle, repos in _list_obstacles_to_readiness(item, self.before, viewers):
                     if not any(group <= repos for group in excluding_groups):
                         yield BecameReady(
                             item, obstacle, repos | viewers.seen, tuple(sorted(excluding_groups, key=sorted))
@@ -140,15 +140,21 @@ class WorkTransition:
         if not is_in_backlog(item, self.after) or find_taken_reason(item, self.after.state):
             return
         for viewers in self._group_viewers(item):
-            excluding_groups = {
-                repos for _, repos in _list_obstacles_to_readiness(item, self.after, self.before, viewers)
-            }
+            excluding_groups = {repos for _, repos in _list_obstacles_to_readiness(item, self.after, viewers)}
             if all(excluding_groups):
                 yield viewers, excluding_groups.union(viewers.unseen_repos_as_single_groups)
 
     def _group_viewers(self, item: IssueId) -> list[ViewerGroup]:
-        """Group the viewers by which blocker references of ``item`` they can resolve, before and after the entry."""
-        return group_viewers(_list_unwaived_references(item, self.before), _list_unwaived_references(item, self.after))
+        """Group the viewers by which blocker references of ``item`` they can resolve, and which of its dependencies
+        are cancelled for them, before and after the entry.
+        """
+        models = self.before, self.after
+
+        def find_cancelling_repos(viewers: ViewerGroup) -> set[RepoId]:
+            return {repo for work in models for repo in _find_cancelling_repos(item, _narrow_work(item, work, viewers))}
+
+        references = (_list_unwaived_references(item, work) for work in models)
+        return group_viewers(*references, find_further_repos=find_cancelling_repos)
 
 
 _LAST_TRANSITION_CACHE: list[tuple[StateTransition, WorkTransition]] = []
@@ -173,7 +179,7 @@ def compute_work_transition(step: StateTransition) -> WorkTransition:
 
 
 def _list_obstacles_to_readiness(
-    item: IssueId, work: WorkModel, other_work: WorkModel, viewers: ViewerGroup
+    item: IssueId, work: WorkModel, viewers: ViewerGroup
 ) -> list[tuple[IssueId | None, RepoSet]]:
     """List the items that keep ``item`` from being ready, each with the further repositories needed to know of that.
 
@@ -191,26 +197,18 @@ def _list_obstacles_to_readiness(
             )
         elif STATUS_BY_REASON[reason.why] is not WorkStatus.BLOCKED:
             obstacles += ((named, frozenset({named.repo})) for named in reason.items)
-    obstacles += (
-        (blocker, repos) for (blocker, _), repos in _find_blocker_paths(item, work, other_work, viewers).items()
-    )
+    obstacles += ((blocker, repos) for (blocker, _), repos in _find_blocker_paths(item, work, viewers).items())
     obstacles.sort(key=lambda pair: (pair[0], sorted(pair[1])))
     return [(None if named == item else named, repos - {item.repo} - viewers.seen) for named, repos in obstacles]
 
 
-def _find_blocker_paths(
-    item: IssueId, work: WorkModel, other_work: WorkModel, viewers: ViewerGroup
-) -> dict[BlockerPath, RepoSet]:
+def _find_blocker_paths(item: IssueId, work: WorkModel, viewers: ViewerGroup) -> dict[BlockerPath, RepoSet]:
     """Map each path from ``item`` to a blocker to the repositories that a viewer must see to know that it blocks."""
+    seen_work = _narrow_work(item, work, viewers)
     paths = {
-        (path.item, path.link): frozenset(
-            (
-                *_find_repos_on_dependency_path(item, path, work),
-                *_find_parent_chain_repos_that_cancel_dependency(item, path, other_work),
-            )
-        )
-        for path in work.find_own_and_inherited_dependencies(item)
-        if work.is_blocked_by(item, path)
+        (path.item, path.link): frozenset(_find_repos_on_dependency_path(item, path, seen_work))
+        for path in seen_work.find_own_and_inherited_dependencies(item)
+        if seen_work.is_blocked_by(item, path)
     }
     for dependent, written_in in viewers.find_blocked_items(_list_unwaived_references(item, work)):
         repos = frozenset((item.repo, written_in.repo, *_find_repos_up_to_ancestor(item, dependent, work)))
@@ -227,19 +225,27 @@ def _list_unwaived_references(item: IssueId, work: WorkModel) -> list[BlockerRef
     ]
 
 
-def _find_parent_chain_repos_that_cancel_dependency(
-    item: IssueId, dependency: Dependency, work: WorkModel
-) -> Iterator[RepoId]:
-    """If one end of ``dependency`` is part of the other, so that it does not block, yield the repositories
-    between them.
+def _find_cancelling_repos(item: IssueId, work: WorkModel) -> set[RepoId]:
+    """Find the other repositories through which one end of a dependency of ``item`` is part of the other.
+
+    Such a dependency blocks only for viewers who do not see them all.
     """
-    pairs = [(item, dependency.item), (dependency.of, dependency.item)]
-    if dependency.of != item:
-        pairs.append((dependency.item, dependency.of))
-    for part, ancestor in pairs:
-        if ancestor in work.find_ancestors(part):
-            yield from _find_repos_up_to_ancestor(part, ancestor, work)
-            return
+    repos = set[RepoId]()
+    for dependent in (item, *work.find_ancestors(item)):
+        for blocker in map(work.resolve_duplicate, work.find_stated_dependencies(dependent)):
+            pairs = [(item, blocker)] if dependent == item else [(item, blocker), (blocker, dependent)]
+            for part, ancestor in pairs:
+                if ancestor in work.find_ancestors(part):
+                    chain = {*_find_repos_up_to_ancestor(part, ancestor, work)}
+                    repos |= chain - {item.repo, dependent.repo, blocker.repo}
+    return repos
+
+
+def _narrow_work(item: IssueId, work: WorkModel, viewers: ViewerGroup) -> WorkModel:
+    """Return ``work`` without what ``viewers`` do not see, if that cancels a dependency of ``item``."""
+    if viewers.unseen and viewers.unseen & _find_cancelling_repos(item, work):
+        return WorkModel(work.state, lambda repo: work.sees(repo) and repo not in viewers.unseen, None)
+    return work
 
 
 def _find_repos_up_to_ancestor(part: IssueId, ancestor: IssueId, work: WorkModel) -> Iterator[RepoId]:

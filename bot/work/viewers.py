@@ -4,7 +4,7 @@ A link blocks an item only for viewers who see its repositories. A reference is 
 viewers who do not see them.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from bot.frozen import dataclass
 from bot.vocabulary import IssueId, RepoId
@@ -35,17 +35,20 @@ class ViewerGroup:
         }
 
 
-def group_viewers(*versions: Sequence[BlockerReference]) -> list[ViewerGroup]:
+def group_viewers(
+    *versions: Sequence[BlockerReference], find_further_repos: Callable[[ViewerGroup], set[RepoId]]
+) -> list[ViewerGroup]:
     """Divide all viewers into groups whose members agree on what an item's references block.
 
     ``versions`` are the lists of the item's references at different times, and a group agrees on each of
-    them.
+    them. Its members also agree on whether they see the repositories that ``find_further_repos`` gives.
     """
     groups: list[ViewerGroup] = []
     to_divide = [ViewerGroup()]
     while to_divide and len(groups) < MAX_VIEWER_GROUPS:
         viewers = to_divide.pop()
-        repo = min(_find_repos_that_split_viewer_group(viewers, versions), default=None)
+        undecided = find_further_repos(viewers) - viewers.seen - viewers.unseen
+        repo = min(undecided.union(_find_repos_that_split_viewer_group(viewers, versions)), default=None)
         if repo is None:
             groups.append(viewers)
         else:

@@ -37,6 +37,8 @@ FREED = ((), says("Depends on #7"), does("close", 7))
 PROGRESS = ((), says("Part of #29", 7), ())
 PART = (says("Part of WAZAA#29", 7), (), ())
 BLOCKER = (says("Needed-By: WAZAA#30", 7), (), does("close", 7, after=700))
+BETWEEN = ((), (*does("part", 7, other=7), *says("Contains WAZAA#30", 7)), ())
+"""Makes an issue a part of its own blocker, through a hidden one."""
 
 
 def received(harness: ReplicaHarness) -> list[bytes]:
@@ -73,6 +75,8 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
 
 @given(opened, openly, hidden, hidden, st.booleans())
 @example(VisibleSetup(), FREED, BLOCKER, (), False)
+@example(VisibleSetup(), (says("Depends on #7"), (), does("close", 7)), BETWEEN, (), False)
+@example(VisibleSetup(), ((), (), says("Depends on #7")), BETWEEN, (), False)
 @example(VisibleSetup(), FOLLOWS, ((), says("Part of WAZAA#29", 7), (), does("close", 7)), (), False)
 def test_event_stream_is_identical_regardless_of_activity_hidden_from_reader(
     opened: VisibleSetup, turns: tuple[Turn, ...], world: World, other_world: World, exists: bool
