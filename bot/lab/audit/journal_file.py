@@ -18,6 +18,7 @@ Target = tuple[Place, int | None]
 
 Native = tuple[str, Place, Place]
 _RELATIONS = {"sub-issue": "sub-issue", "blocker": "blocked-by"}
+_AGENT_MARK = "<!-- ecos-run:agent "
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
 _MARKER = re.compile(r"<!-- ecos:(reply|links v1|run v1) ([0-9a-f]+) -->")
 _SEAL = re.compile(r"(?:\n\n(?:<sub>[^\n]*</sub> )?<!-- ecos:(?:by|writer) [0-9a-f ]+ -->)+$")
@@ -142,7 +143,7 @@ class Journal:
         if effect["kind"] in ("issue-opened", "issue-edited"):
             place = (effect["repo"], effect["number"])
             bodies, text = self.bodies.setdefault(place, []), _SEAL.sub("", effect["content"])
-            by_runner = bool(bodies) and _is_appended_by_runner(bodies[-1].text, text)
+            by_runner = bool(bodies) and _is_extended_by_runner(bodies[-1].text, text)
             bodies.append(Body(at, text, ours and not by_runner))
 
     def _changed(self, effect: Json, *, by_bot: bool) -> None:
@@ -209,9 +210,11 @@ class Journal:
         return edge
 
 
-def _is_appended_by_runner(before: str, after: str) -> bool:
+def _is_extended_by_runner(before: str, after: str) -> bool:
     """Tell whether a description got one more issue's section. The runner may have the same token as the bot."""
-    return after.startswith(before) and "<!-- ecos-run:agent " in after.removeprefix(before)
+    later_lines = iter(after.splitlines())
+    keeps_each_line = all(line in later_lines for line in before.splitlines())
+    return keeps_each_line and after.count(_AGENT_MARK) > before.count(_AGENT_MARK)
 
 
 def is_ours(line: Json, bot: str) -> bool:
