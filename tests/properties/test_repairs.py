@@ -231,8 +231,8 @@ def test_answers_to_an_agent_do_not_depend_on_repairs_in_a_hidden_repository(see
 def test_comparison_of_agent_answers_detects_a_planted_leak_of_a_hidden_repair(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "bot.features.claims.tools.context.add_pull_report_to_context",
-        lambda result, caller, _, size: add_pull_report_to_context(
-            result, replace(caller, sees=caller.state.repositories), max(REPAIRS.of(caller.state)), size
+        lambda result, caller, _, *rest: add_pull_report_to_context(
+            result, replace(caller, sees=caller.state.repositories), max(REPAIRS.of(caller.state)), *rest
         ),
     )
     with pytest.raises(PropertyViolated):

@@ -21,7 +21,7 @@ async def test_picked_agent_without_a_reported_cost_reviews_the_plan_under_the_d
     for program in ("grep", "head"):
         (laptop.folder / "bin" / program).symlink_to(shutil.which(program))
     laptop.install(AGENT, _SCRIPT)
-    (laptop.folder / "here/plan.md").write_text("# Diary\n\n- [ ] app: Draw a chart\n")
+    (laptop.folder / "here/plan.md").write_text("# Diary\n\n- [ ] app: Draw a chart\n- [ ] core: Store harvests\n")
 
     async with laptop.up(answers=["", ""], ECOS_PLANNER="none") as up:
         await up.says("also reviews the work")

@@ -146,7 +146,7 @@ async def test_job_that_ran_when_the_release_was_killed_is_charged_once_and_done
 
     with suppress(PowerCut):
         async with released.up(*arguments) as old:
-            await old.says("Ctrl-C")
+            await old.says("without the label")  # The issue is imported, so the command is news.
             laptop.act(acts.Comment, "core", 1, "/ecos split")
             if role == "plan-reviewer":
                 await old.until(lambda: laptop.has_comment("Keep cards in a table"))
