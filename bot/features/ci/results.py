@@ -140,7 +140,9 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
         return EMPTY_DECISION
     item = get_ordering_item(inbound)
-    facts = () if item is None else build_result_update_facts(item, situation.known)
+    if item is None or item == make_repository_item_id(item.repo):
+        return EMPTY_DECISION
+    facts = build_result_update_facts(item, situation.known)
     return Decision(facts) if facts else EMPTY_DECISION
 
 

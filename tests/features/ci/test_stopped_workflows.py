@@ -4,10 +4,12 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.endpoints import actions
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.vocabulary import DAY, HOUR
 from tests.features.ci.harness import read_brief
 from tests.features.claims.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
 from tests.replica.harness import ReplicaHarness
+from tests.replica.virtual import SimulationSettings
 
 pytestmark = pytest.mark.slow
 
@@ -19,7 +21,7 @@ def write_workflow(text):
 
 
 def build_red_plan(workflow_text="on: [push, pull_request]"):
-    harness = ReplicaHarness()
+    harness = ReplicaHarness(course=SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)))
     harness.run_until_idle()
     harness.create_issue("anna", "WAZAA", "A part", "Part of #29")
     if workflow_text:
@@ -52,6 +54,13 @@ def test_roll_up_shows_a_failure_only_while_the_workflow_can_run_there(new_text,
     harness.wait(2 * HOUR)
     assert is_red(harness) == stays_red
     assert harness.warnings == []
+
+
+def test_failure_outlasts_the_new_list_of_files_after_a_push():
+    harness = build_red_plan()
+    harness.act(acts.WriteFile("anna", WAZAA, "ROADMAP.md", "- [ ] More"))
+    harness.wait(2 * HOUR)
+    assert is_red(harness)
 
 
 def test_failure_of_a_disabled_workflow_does_not_count(monkeypatch):
