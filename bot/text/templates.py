@@ -8,7 +8,7 @@ and quotations, return that type.
 
 import re
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
 from jinja2 import Environment, StrictUndefined
@@ -24,21 +24,33 @@ _SAFE_WITHOUT_ESCAPING = compile_lazily(
     r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*", re.IGNORECASE
 )
 """Matches most names, numbers and times. Escaping them would only add characters that a terminal shows."""
+_MACRO_DEFINITION = compile_lazily(r"\{%-? macro (?P<name>\w+)\(.*?\{%-? endmacro -?%\}", re.DOTALL)
 
 
 class TemplateMacros:
     """The macros of one template file, as methods.
 
     ``macros.muted(until=…)`` renders the file's macro ``muted``, and strips the white space around the
-    result.
+    result. Each macro is compiled at its first use, since compiling a whole file takes up to 10 MB.
     """
 
     def __init__(self, file: Path) -> None:
-        self._macros = _ENVIRONMENT.from_string(file.read_text("utf-8")).module
+        source = file.read_text("utf-8")
+        self._definitions = {found["name"]: found[0] for found in _MACRO_DEFINITION.finditer(source)}
+        self._compiled: dict[str, Callable[..., Markdown]] = {}
+        constants = vars(_ENVIRONMENT.from_string(_MACRO_DEFINITION.sub("", source)).module)
+        self._globals = constants | {name: partial(self._render_macro, name) for name in self._definitions}
 
     def __getattr__(self, name: str) -> Callable[..., Markdown]:
-        macro: Callable[..., Markdown] = getattr(self._macros, name)
-        return lambda **values: macro(**values).strip()
+        if name not in self._definitions:
+            raise AttributeError(f"the template has no macro {name}")
+        return lambda **values: self._render_macro(name, **values).strip()
+
+    def _render_macro(self, name: str, /, *arguments: object, **values: object) -> Markdown:
+        if name not in self._compiled:
+            template = _ENVIRONMENT.from_string(self._definitions[name], self._globals)
+            self._compiled[name] = getattr(template.module, name)
+        return self._compiled[name](*arguments, **values)
 
 
 class MessageTemplates:
