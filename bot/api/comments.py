@@ -108,10 +108,9 @@ def _instructs_repair(line: str, item: IssueId) -> bool:
 
 
 def is_remark_for_named_item(text: str) -> bool:
-    """Return whether ``text`` is only a command to repair an item that it names."""
-    words = text.strip()
-    opening = _REPAIR_OPENING.match(words)
-    return bool(opening and opening["number"]) and "\n" not in words
+    """Return whether ``text`` has only commands to repair items that they name."""
+    openings = (_REPAIR_OPENING.match(line.strip()) for line in text.splitlines() if line.strip())
+    return all(opening and opening["number"] for opening in openings)
 
 
 def strip_repair_command(text: str) -> str:
