@@ -28,6 +28,7 @@ REPOSITORY = find_shapes(
     "runner.github.pulls:_ListedRepository",
 )
 ISSUE = find_shapes(
+    "cli.trial.repository:_Item",
     "features.native.relation:IssueWithRelationCounts",
     "features.rollup.pin:_IssueWithPin",
     "features.split.writes:_IssueWithMilestone",
@@ -38,6 +39,7 @@ ISSUE = find_shapes(
     "runner.github.pulls:_IssueResponse",
 )
 COMMENT = find_shapes(
+    "features.merging.comments.fetching:_RepositoryComment",
     "github.changes:ChangedComment",
     "github.comment:_CommentBody",
     "github.listing:_ThreadComment",
@@ -50,6 +52,7 @@ LINE_COMMENT = find_shapes(
 )
 PULL = find_shapes(
     "features.merging.remote_repository:MergeablePull",
+    "features.split.earlier_work.changes:_Pull",
     "github.feedback:MergeablePull",
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
