@@ -113,13 +113,14 @@ def convert_stored_run(run: RunSnapshot, read_text: Callable[[TextId], str | Non
     return CheckResult(run.workflow, name or "", outcome, run.began, run.page_path)
 
 
-def list_recent_runs(repo: RepoId, state: State) -> list[RunSnapshot]:
-    """List the runs on the last earlier commits of pull requests in ``repo``, or else those of its default branch."""
-    stored = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
+def select_recent_runs(stored: Iterable[RunSnapshot]) -> list[RunSnapshot]:
+    """Select a repository's runs on the last commits of pull requests, or else those of its default branch."""
     runs = sorted((run for run in stored if run.kind is not RunKind.GATE), key=lambda run: -run.at)
-    of_pulls = [run for run in runs if not run.on_default]
+    off_default = [run for run in runs if not run.on_default]
+    # A run for a push may be that of a tag or of gh-pages, but some repositories have no others.
+    of_pulls = [run for run in off_default if run.of_pull] or off_default
     commits = [*dict.fromkeys(run.commit for run in of_pulls)][:RECENT_PULLS_TO_SAMPLE]
-    return [run for run in of_pulls if run.commit in commits] or runs
+    return [run for run in off_default if run.commit in commits] or runs
 
 
 def blame_failure(run: RunSnapshot) -> CheckFailureCause:

@@ -3,11 +3,13 @@
 from bot.features.merging.dropped_work import list_dropped_issues
 from bot.features.runs.turn import TurnCause
 from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
     CheckFailureCause,
     blame_failure,
     judge_stored_checks,
     list_failed_head_runs,
-    list_recent_runs,
+    make_repository_item_id,
+    select_recent_runs,
 )
 from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.merges import find_merge_request
@@ -70,7 +72,8 @@ def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
     """
     if now - state.head_reported_at.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
         return False
-    return bool(judge_stored_checks(pull, state, list_recent_runs(pull.repo, state)).missing)
+    expected = select_recent_runs(CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ()))
+    return bool(judge_stored_checks(pull, state, expected).missing)
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
