@@ -75,9 +75,11 @@ def is_worth_reading(state: State, author: GitHubAccount | None, body: str | Non
     words = (body or "").strip()
     if state.app and to_actor(author).id == state.app.user:
         return False
-    if words.startswith("/ecos ") and "\n" not in words:
-        return _REPAIR_WITH_INSTRUCTIONS.match(words) is not None
-    return bool(words)
+    return bool(words) and not _is_mere_command(words)
+
+
+def _is_mere_command(text: str) -> bool:
+    return text.startswith("/ecos ") and "\n" not in text and not _REPAIR_WITH_INSTRUCTIONS.match(text)
 
 
 def is_by_person(text: str) -> bool:
@@ -107,10 +109,15 @@ def _instructs_repair(line: str, item: IssueId) -> bool:
     return bool(opening and opening["number"] in (None, str(item.number)))
 
 
-def is_remark_for_named_item(text: str) -> bool:
-    """Return whether ``text`` has only commands to repair items that they name."""
-    openings = (_REPAIR_OPENING.match(line.strip()) for line in text.splitlines() if line.strip())
-    return all(opening and opening["number"] for opening in openings)
+def has_words_for_whole_plan(text: str) -> bool:
+    """Return whether a comment on a plan has more than mere commands, and remarks for items that they name."""
+    lines = (line.strip() for line in text.splitlines())
+    return any(line and not _is_mere_command(line) and not _is_remark_for_named_item(line) for line in lines)
+
+
+def _is_remark_for_named_item(line: str) -> bool:
+    opening = _REPAIR_OPENING.match(line)
+    return bool(opening and opening["number"])
 
 
 def strip_repair_command(text: str) -> str:

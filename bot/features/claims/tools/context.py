@@ -8,7 +8,7 @@ from bot.api.arguments import JsonObject
 from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.comments import ListedComment, fetch_thread, is_remark_for_named_item
+from bot.api.comments import ListedComment, fetch_thread, has_words_for_whole_plan
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.full_texts import read_full_text
@@ -150,8 +150,8 @@ class _ContextCollector:
         comments: list[ListedComment] = []
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
-        # Such a remark reaches the agent of its item by its request, and decides nothing for the others.
-        comments = [comment for comment in comments if not is_remark_for_named_item(comment.body)]
+        # A remark for one item reaches its agent by its request, and decides nothing for the others.
+        comments = [comment for comment in comments if has_words_for_whole_plan(comment.body)]
         texts = await asyncio.gather(*(comment.read_maintainer_text(self.caller) for comment in comments))
         entries = list[tools.PlanComment]()
         for comment, text in zip(comments, texts, strict=True):
