@@ -38,7 +38,7 @@ class Receipt:
 class Logbook:
     """By cause: ``received`` holds what came in, ``facts`` those of its valid decision, in log order.
 
-    If a cause has several decisions, the last one is valid: the earlier ones were superseded. ``deeds``: the actions of
+    If a cause has several decisions, the first one on the newest state is valid. ``deeds``: the actions of
     valid decisions, by id. ``given_up``: why an action will never be done. ``since``: when the valid decision was
     recorded.
     """
@@ -53,6 +53,7 @@ class Logbook:
     parked: dict[str, str] = field(default_factory=dict)
     dropped: set[str] = field(default_factory=set)
     twins_healed: int = 0
+    _read_versions: dict[str, dict[str, int]] = field(default_factory=dict)
 
     def note(self, entry: Entry) -> None:
         payload = entry.payload
@@ -63,7 +64,7 @@ class Logbook:
                 self.received[entry.key] = payload["inbound"]
                 if payload["inbound"]["kind"] == "work-failed":  # It is parked without a further entry.
                     self.parked[entry.key] = payload["inbound"]["data"]["reason"]
-            case "decided":
+            case "decided" if self._is_on_newer_state(payload):
                 self._decided(payload)
                 self.since[payload["cause"]] = entry.at
             case "done":
@@ -85,8 +86,17 @@ class Logbook:
             case _:
                 pass
 
+    def _is_on_newer_state(self, decision: Json) -> bool:
+        """Return whether ``decision`` replaces that of its cause. With PBFT, a former primary's can come last."""
+        earlier = self._read_versions.get(decision["cause"])
+        if earlier is None:
+            return True
+        versions = _map_read_versions(decision)
+        return versions != earlier and all(versions[key] >= earlier[key] for key in versions.keys() & earlier)
+
     def _decided(self, data: Json) -> None:
         cause = data["cause"]
+        self._read_versions[cause] = _map_read_versions(data)
         self.parked.pop(cause, None)
         self.facts.pop(cause, None)
         self.facts[cause] = tuple(data["facts"])
@@ -122,6 +132,10 @@ def logbook(file: LedgerFile) -> Logbook:
     for entry in file.entries:
         book.note(entry)
     return book
+
+
+def _map_read_versions(decision: Json) -> dict[str, int]:
+    return {read["key"]: read["version"] for read in decision["based_on"]}
 
 
 def place_of(item: Json) -> Place:
