@@ -346,7 +346,7 @@ class LaunchJob:
             "workspace": self.workspace,
             "clone": self.clone,
             "files": self.agent_files_folder,
-            "profiles": self.profile.folder,
+            "profiles": self.profile.file.parent,
             "id": self.id,
             "variable": repeated_value,
             "sibling": repeated_value,

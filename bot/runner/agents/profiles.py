@@ -75,13 +75,13 @@ class AgentLaunchProfile:
     """The settings with which that fallback starts, then those of its fallback, and so on."""
     predecessor: "AgentLaunchProfile | None" = None
     """The profile whose test commands apply too: the one before a fallback, or for a script the set-up's agent."""
-    folder: Path = _SHIPPED_PROFILES_FILE.parent
-    """The folder of the file that defines this profile."""
+    file: Path = _SHIPPED_PROFILES_FILE
+    """The file that defines this profile."""
 
     @property
     def is_shipped(self) -> bool:
         """Whether the profile comes with ecos, and no file of the user defines or changes it."""
-        return self.folder == _SHIPPED_PROFILES_FILE.parent
+        return self.file == _SHIPPED_PROFILES_FILE
 
     @property
     def has_wrapper(self) -> bool:
@@ -246,7 +246,7 @@ def _keep_wrapped(profile: AgentLaunchProfile, author: AgentLaunchProfile) -> Ag
     if profile.has_wrapper or not author.has_wrapper:
         return profile
     return replace(
-        profile, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, folder=author.folder
+        profile, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, file=author.file
     )
 
 
@@ -266,7 +266,7 @@ def _resolve_fallbacks(
         reviewer=first.reviewer if second.reviewer is None else second.reviewer,
         siblings=second.siblings or first.siblings,
         skills=second.skills or first.skills,
-        folder=first.folder,
+        file=first.file,
     )
     second = replace(second, reviewer_profile=_resolve_reviewer(second, profiles))
     yield second
@@ -332,7 +332,7 @@ def _read_profiles_file(file: Path, shipped: Mapping[str, AgentLaunchProfile]) -
     for name, entry in entries.items():
         with _collect_mistake(mistakes):
             profile = _parse_profile(name, entry, profiles, mistakes)
-            profiles[name] = replace(profile, folder=file.absolute().parent)
+            profiles[name] = replace(profile, file=file.absolute())
             _check_reviewer_exists(profile, entry, {*shipped, *entries})
     for name, entry in entries.items():
         if name in profiles and profiles[name].fallback:

@@ -63,7 +63,7 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
 
     Their values are left out, since they may be secret.
     """
-    keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "folder")
+    keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "file")
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]
@@ -83,7 +83,7 @@ def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile
     new = load_profile(old.name, file, parts.environment)
     if new.is_shipped and not old.is_shipped:
         raise Misconfigured(
-            f"your file in {old.folder} no longer has it: restore it, or restart to use the shipped profile"
+            f"your file in {old.file.parent} no longer has it: restore it, or restart to use the shipped profile"
         )
     if old.has_wrapper and not new.has_wrapper:
         raise Misconfigured("the new one has no wrapper: restore it, or restart to run without one")

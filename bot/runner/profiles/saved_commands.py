@@ -10,15 +10,13 @@ from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_user_profiles
+from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
 from bot.toolchains.project_command import ProjectCommand
 
 
-def describe_commands(
-    profile: AgentLaunchProfile, repository: str, folder: Folder, environment: Mapping[str, str]
-) -> PlannedCommands:
+def describe_commands(profile: AgentLaunchProfile, repository: str, environment: Mapping[str, str]) -> PlannedCommands:
     """Return the commands that apply to ``repository`` without secrets, and whether the profile's file has some."""
     secrets = gather_secrets(profile, environment, ())
     setup = profile.setup_commands_for(repository)
@@ -35,34 +33,26 @@ def describe_commands(
         setup=tuple(map(format_masked, setup)),
         test=tuple(map(format_masked, test)),
         lines=format_command_lines(RepositorySteps(setup, test), secrets),
-        profile_file=str(_locate_profile_file(profile, folder, environment) or "") if has_own_commands else "",
+        profile_file=str(profile.file) if has_own_commands else "",
     )
 
 
-def find_overriding_file(
-    profile: AgentLaunchProfile, repository: str, steps: RepositorySteps, folder: Folder, environment: Mapping[str, str]
-) -> Path | None:
+def find_overriding_file(profile: AgentLaunchProfile, repository: str, steps: RepositorySteps) -> Path | None:
     """Return the file of ``profile`` if it has other commands for ``repository``, which count before ``steps``."""
     changed = replace(profile, accepted={repository.casefold(): steps})
     is_setup_used = steps.setup is None or changed.setup_commands_for(repository) == steps.setup
     is_test_used = steps.test is None or changed.test_commands_for(repository) == steps.test
-    return None if is_setup_used and is_test_used else _locate_profile_file(profile, folder, environment)
-
-
-def _locate_profile_file(profile: AgentLaunchProfile, folder: Folder, environment: Mapping[str, str]) -> Path | None:
-    source = folder.read_profile_source(profile.name)
-    return (source and source.path) or locate_user_profiles(environment)
+    return None if is_setup_used and is_test_used else profile.file
 
 
 def _save_commands(
     profile: AgentLaunchProfile,
     repository: str,
     changes: RepositorySteps,
-    folder: Folder,
     environment: Mapping[str, str],
 ) -> None:
     """Replace those lists of accepted commands that ``changes`` has. Raises CommandsRefused and Misconfigured."""
-    if file := find_overriding_file(profile, repository, changes, folder, environment):
+    if file := find_overriding_file(profile, repository, changes):
         raise CommandsRefused("in-profile", repository, str(file))
     accepted = load_accepted_tests(environment).get(repository.casefold(), RepositorySteps())
     steps = RepositorySteps(
@@ -75,7 +65,6 @@ def _save_commands(
 def save_typed_commands(
     profile: AgentLaunchProfile,
     repository: str,
-    folder: Folder,
     environment: Mapping[str, str],
     *,
     setup: Sequence[str] | None,
@@ -92,7 +81,7 @@ def save_typed_commands(
         changes = replace(changes, test=typed)
     if changes == RepositorySteps():
         return False
-    _save_commands(profile, repository, changes, folder, environment)
+    _save_commands(profile, repository, changes, environment)
     return True
 
 
@@ -101,10 +90,10 @@ def save_change(change: CommandChange, folder: Folder, environment: Mapping[str,
     profile = AgentLaunchProfile("", accepted=load_accepted_tests(environment))
     if change.profile:
         profile = load_local_profile(change.profile, folder, environment)
-    current = describe_commands(profile, change.repository, folder, environment).lines
+    current = describe_commands(profile, change.repository, environment).lines
     typed = change.typed
     if current == typed:  # The form was sent twice.
         return
     if change.version not in (None, current.compute_version()):
         raise CommandsRefused("changed-meanwhile", change.repository)
-    save_typed_commands(profile, change.repository, folder, environment, setup=typed.setup, test=typed.test)
+    save_typed_commands(profile, change.repository, environment, setup=typed.setup, test=typed.test)

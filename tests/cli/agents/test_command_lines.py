@@ -6,9 +6,8 @@ from bot.cli.agents.repository_commands.changing import ChangeRequest, change_co
 from bot.errors import UserMistake
 from bot.runner.agents.command_lines import format_whole_command, parse_command_lines
 from bot.runner.agents.launch import format_command
-from bot.runner.agents.profiles import load_profile
-from bot.runner.folder import Folder
-from bot.runner.profiles.saved_commands import save_typed_commands
+from bot.runner.agents.profiles import DEMO_CONFIG_VARIABLE, load_profile
+from bot.runner.profiles.saved_commands import describe_commands, save_typed_commands
 from bot.system.terminal import split_for_powershell
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
@@ -77,6 +76,15 @@ def test_backslash_is_an_ordinary_character_on_windows():
         split_for_powershell("a 'b")
 
 
+def test_commands_of_the_sandbox_are_shown_with_its_own_file(tmp_path):
+    environment = dict.fromkeys(("HOME", "APPDATA", "XDG_CONFIG_HOME", DEMO_CONFIG_VARIABLE), str(tmp_path))
+    file = tmp_path / "profiles.yml"
+    file.write_text("scripted: {command: [agent], test: [pytest]}")
+    profile = load_profile("scripted", None, environment)
+
+    assert describe_commands(profile, "acme/api", environment).profile_file == str(file)
+
+
 def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
     environment = dict.fromkeys(("HOME", "APPDATA", "LOCALAPPDATA", "XDG_CONFIG_HOME"), str(tmp_path))
     file = tmp_path / "ecos/profiles.yml"
@@ -85,8 +93,8 @@ def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
     profile = load_profile("kilo", None, environment)
 
     with pytest.raises(UserMistake, match=r"Change or remove them in .*profiles\.yml"):
-        save_typed_commands(profile, "Acme/API", Folder(tmp_path), environment, setup=["make"], test=["pytest"])
+        save_typed_commands(profile, "Acme/API", environment, setup=["make"], test=["pytest"])
     assert not file.with_name("tests.yml").exists()
-    save_typed_commands(profile, "Acme/API", Folder(tmp_path), environment, setup=["uv sync"], test=["pytest"])
+    save_typed_commands(profile, "Acme/API", environment, setup=["uv sync"], test=["pytest"])
 
     assert load_profile("kilo", None, environment).test_commands_for("acme/api") == place_in_root(("pytest",))

@@ -12,7 +12,6 @@ from bot.features.preflight.texts import (
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
-from bot.runner.folder import Folder
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import describe_suite_run
 from bot.runner.testing.results import CommandRun, SuiteRun
@@ -89,7 +88,7 @@ def test_base_on_which_nothing_can_be_compared_is_a_warning_that_names_the_way_o
 def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
     profile = AgentLaunchProfile("kilo", test=(ProjectCommand(("check",), variables=(("API_KEY", KEY),)),))
 
-    planned = describe_commands(profile, "acme/api", Folder(tmp_path), {"HOME": str(tmp_path)})
+    planned = describe_commands(profile, "acme/api", {"HOME": str(tmp_path)})
 
     assert planned.lines.test == ("API_KEY='***' check",)
 

@@ -65,8 +65,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
         return _ask_agent(environment, repository, profile)
     profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
     setup = _read_option(request.setup)
-    folder = locate_runner_folder(environment, None)
-    is_new = save_typed_commands(profile, repository, folder, environment, setup=setup, test=_read_option(request.test))
+    is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}" if is_new else "These are the current commands.")
     return _try_saved_commands(environment, profile.name, repository)
 
@@ -92,10 +91,9 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
     print_safe_text(f"{profile.name} proposes these commands for {repository}, in place of any that it has:")
     print_safe_text("\n".join(f"  {kind:<5}  {line}" for kind, line in lines))
     print_safe_text("A model wrote them after reading the repository, and they would run on this machine. Read each.")
-    folder = locate_runner_folder(environment, None)
     secrets = gather_secrets(profile, environment, ())
     steps = RepositorySteps(parse_command_lines(shown.setup, (), secrets), parse_command_lines(shown.test, (), secrets))
-    if file := find_overriding_file(profile, repository, steps, folder, environment):
+    if file := find_overriding_file(profile, repository, steps):
         raise UserMistake(
             f"Nothing was saved: the profile {profile.name} has its own commands for {repository}, which count first. "
             f"To use these, write them into {file}"
@@ -105,7 +103,7 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
         raise UserMistake(
             f"Nothing was saved: only a person accepts a model's commands. To use them, changed or not, run:\n{command}"
         )
-    save_typed_commands(profile, repository, folder, environment, setup=shown.setup, test=shown.test)
+    save_typed_commands(profile, repository, environment, setup=shown.setup, test=shown.test)
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
     return _try_saved_commands(environment, profile.name, repository)
 

@@ -65,9 +65,7 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
         findings.append(PreflightFinding(Problem.ON_BATTERY))
     return MachineReport(
         commands=tuple(
-            describe_commands(profile, name, parts.folder, parts.settings)
-            for profile in profiles
-            for name in order.repositories
+            describe_commands(profile, name, parts.settings) for profile in profiles for name in order.repositories
         ),
         findings=tuple(findings),
         reviewers=tuple(PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
