@@ -12,6 +12,7 @@ import pytest
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.drafts.handlers import make_draft_id
 from bot.features.drafts.inbounds import make_report_cause
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
@@ -21,12 +22,14 @@ from bot.vocabulary import FOREVER, IssueRef
 from tests.features.weeks.laptop import HIDDEN_REPOSITORY, PLANS
 from tests.features.weeks.people import (
     LINK_COMMANDS,
+    UserAct,
     find_issue,
     get_repository_name,
     has_ready_label,
     list_outcome_reactions,
+    perform_user_act,
 )
-from tests.features.weeks.weeks import SECOND, FourWeekSimulation, format_time, replay_on_reference_bot
+from tests.features.weeks.weeks import SECOND, SETTLE_TIME_MS, FourWeekSimulation, format_time, replay_on_reference_bot
 
 _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
@@ -172,6 +175,8 @@ def compare_with_twin(weeks, answers):
     before = weeks.world.store
     remove_leftover_labels(weeks, twin)
     remove_leftover_relations(weeks, twin, answers)
+    approve_issues_of_other_ledgers(weeks)
+    reject_proposals_of_other_ledgers(weeks, twin, answers)
     if weeks.world.store is not before:
         weeks.settle()
     links, twin_links = list_links(weeks.laptop), list_links(twin)
@@ -203,6 +208,31 @@ def is_draft_lost(weeks, deed, answered):
     steps = [step for step in weeks.people.deeds if step.item == deed.item and step.at < deed.at]
     moments = (weeks.lost.end, weeks.copied.start, weeks.copied.end)
     return any(steps[-1].at <= moment <= answered for moment in moments)
+
+
+def is_of_other_ledger(weeks, at):
+    """Tell whether the laptop's ledger may lack what ecos did at that time."""
+    return weeks.lost.overlaps(at, at + SECOND) or weeks.copied.overlaps(at, at + SECOND)
+
+
+def approve_issues_of_other_ledgers(weeks):
+    """Do as the plan's comment says: approve the filed issues whose approval the laptop's ledger lacks."""
+    for issue in weeks.world.store.issues.values():
+        if issue.open and is_of_other_ledger(weeks, issue.created_at):
+            perform_user_act(weeks.world, UserAct(weeks.now, "nora", "approve-text", issue.title))
+
+
+def reject_proposals_of_other_ledgers(weeks, twin, answers):
+    """Reject a plan's open proposals on both bots, if another ledger has answered the last step that counted."""
+    for plan in PLANS:
+        steps = [deed for deed in list_commands(weeks) if deed.item == plan and deed.what in ("split", "approve")]
+        counted = [deed for deed in steps if not is_refused(weeks, deed, answers)]
+        if not counted or not is_of_other_ledger(weeks, find_answer_time(weeks, counted[-1])):
+            continue
+        for bot in (weeks.laptop, twin):
+            if find_issue(bot.world.store, plan).at in (draft.item for draft in OPEN_DRAFTS.of(bot.state).values()):
+                perform_user_act(bot.world, UserAct(bot.now, "nora", "reject", plan))
+                twin.wait(SETTLE_TIME_MS).run_until_idle()
 
 
 def remove_leftover_labels(weeks, twin):
