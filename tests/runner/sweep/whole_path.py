@@ -175,12 +175,17 @@ class WholePath:
         self._lab.skip(20_000)
         await self._lab.stage.rest()
 
+    def _count_comments(self, item):
+        """Count the comments on ``item``, without the one table of attempts that an issue gets after a failure."""
+        bodies = [comment.body for comment in self._store.comments_on(item)]
+        return len(bodies) - any("<!-- ecos:run " in body for body in bodies)
+
     def _describe_end(self):
         lab = self._lab
         store = self._store
         pins = read_pins(lab, self._app, tip(store, self._app))
         items = {
-            name_of(store, at): (item.title, item.open, bool(item.merged_at), len([*store.comments_on(at)]))
+            name_of(store, at): (item.title, item.open, bool(item.merged_at), self._count_comments(at))
             for at, item in store.issues.items()
         }
         return {
