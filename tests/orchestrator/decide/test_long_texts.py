@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.orchestrator.decide import decision_worker
 from bot.record.fact import LinkEvidenceStated
 from bot.record.payload import Decided, Parked
 from tests.choice import mark_long_except
@@ -25,7 +26,8 @@ def many(count: int) -> str:
 
 
 @pytest.mark.long
-def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported() -> None:
+def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported(monkeypatch) -> None:
+    monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 256 * 1024)
     harness = crowded(400)
     harness.comment("anna", "WAZAA#29", many(400))
     harness.run_until_idle()
