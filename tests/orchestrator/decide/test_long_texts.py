@@ -14,6 +14,12 @@ FIRST = 1_000
 """The number of the first of many issues."""
 
 
+@pytest.fixture
+def small_entries(monkeypatch):
+    """Make an entry too small for 400 links."""
+    monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 256 * 1024)
+
+
 def crowded(count: int) -> ReplicaHarness:
     """FLUENCE has ``count`` more issues, of which ecos has not heard yet."""
     more = "".join(f", {{number: {FIRST + nth}, by: anna, title: One of many}}" for nth in range(count))
@@ -26,8 +32,8 @@ def many(count: int) -> str:
 
 
 @pytest.mark.long
-def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported(monkeypatch) -> None:
-    monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 256 * 1024)
+@pytest.mark.usefixtures("small_entries")
+def test_links_exceeding_one_log_entry_are_added_once_their_issues_are_imported() -> None:
     harness = crowded(400)
     harness.comment("anna", "WAZAA#29", many(400))
     harness.run_until_idle()
@@ -91,6 +97,7 @@ def test_reply_to_command_warns_that_overlong_comment_was_read_only_in_part() ->
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("small_entries")
 def test_reply_to_command_warns_that_comment_references_too_many_issues() -> None:
     harness = crowded(400)
     harness.comment("anna", "WAZAA#29", f"/ecos help\n\n{many(400)}")
