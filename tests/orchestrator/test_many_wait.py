@@ -45,6 +45,7 @@ FEW, MANY = 100, 5_000 if LONG else 1_000
 def _without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     """A thread would end at any moment of the virtual time, and the work of the start would be counted there."""
     monkeypatch.setattr("bot.orchestrator.runtime.context.MANY_LINKS", sys.maxsize)
+    monkeypatch.setattr("bot.features.checks.plan_comment.watcher.MANY_LINKS", sys.maxsize)
 
 
 class Replica:
