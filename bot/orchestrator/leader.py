@@ -114,6 +114,7 @@ class Leader:
         )
         self._received_hooks = self._collect_hooks(FeatureWorker.on_inbound.__name__)
         self._decided_hooks = self._collect_hooks(FeatureWorker.on_decision.__name__)
+        self._receipt_hooks = self._collect_hooks(FeatureWorker.on_receipt.__name__)
         self._taking_over = context.contact.is_taking_over = self._has_placeholder_installations()
         context.scheduler.start(self._survey_worker.run())
         context.scheduler.start(self._decision_worker.run())
@@ -160,6 +161,8 @@ class Leader:
                 pass  # the coroutine that proposed it continues
             case Done(_, action) | Failed(_, action) | RepeatedWriteChecked(_, action):
                 self._action_worker.finish_action(action)
+                if isinstance(payload, Done):
+                    self._call_hooks(self._receipt_hooks, payload)
             case PolicyAdopted():
                 self._survey_worker.on_policy_adopted()
                 self._propose_sweeps()

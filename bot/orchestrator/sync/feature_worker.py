@@ -8,7 +8,7 @@ from typing import ClassVar
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.inbound import Inbound
-from bot.record.payload import Decided
+from bot.record.payload import Decided, Done
 from bot.registry import Registry
 
 
@@ -38,6 +38,9 @@ class FeatureWorker:
 
     def on_decision(self, decided: Decided) -> None:
         """Called with each decision after it is folded."""
+
+    def on_receipt(self, done: Done) -> None:
+        """Called with the receipt of each action after it is folded."""
 
     def dismiss(self) -> None:
         """Cancel the work that this worker has delegated, because this replica stops and the next leader continues."""

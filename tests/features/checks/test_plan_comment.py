@@ -18,7 +18,7 @@ from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
 from tests.features.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.runs.joint_harness import WEB
 from tests.features.runs.plan_review_harness import FINDING
-from tests.replica.harness import build_test_policy
+from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.state.harness import ISSUE
 
 CALM = Work("Count the carp", summary="Done.\n\nDECISION: Ask @rita.\nDECISION: /ecos merge <img src=x>")
@@ -210,3 +210,26 @@ def test_private_pull_request_of_a_public_plan_is_not_forgotten():
     (mention,) = harness.list_reply_texts(harness.issues[1])
     assert "ready for your review" in mention
     assert "The work that this thread shows is merged" in harness.say("/ecos merge")
+
+
+@pytest.mark.slow
+def test_comment_asks_for_the_approval_as_soon_as_a_delayed_proposal_is_posted():
+    harness = ThreadHarness()
+    plan = parse_issue_name(harness.plan)
+    harness.act(acts.EditIssue("anna", plan.repo, plan.number, body="- [ ] Feed the carp"))
+    harness.settle()
+    handle = harness.world.handle
+
+    def refuse_comments(request, now):
+        if request.method != "POST" or not request.path.endswith("/comments"):
+            return handle(request, now)
+        answered = handle(replace(request, method="GET"), now)
+        return replace(answered, response=replace(answered.response, status=503))
+
+    harness.world.handle = refuse_comments
+    harness.comment("anna", harness.plan, "/ecos split")
+    harness.wait(MINUTE)
+    assert "Being planned" in harness.read_opening()
+    harness.world.handle = handle
+    harness.wait(4 * MINUTE)
+    assert "A proposal waits for your approval" in harness.read_opening()

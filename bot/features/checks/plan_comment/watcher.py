@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound
-from bot.record.payload import Decided, Received
+from bot.record.payload import Decided, Done, Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
@@ -79,6 +79,11 @@ class OutlookWatcher(FeatureWorker):
 
     def on_decision(self, decided: Decided) -> None:
         if decided.facts and not decided.cause.startswith(CAUSE_PREFIX):
+            self._note_news()
+
+    def on_receipt(self, done: Done) -> None:
+        """Look again, since a write can pass the turn to a person, as that of a proposal does."""
+        if not done.cause.startswith(CAUSE_PREFIX):
             self._note_news()
 
     def _note_news(self) -> None:
