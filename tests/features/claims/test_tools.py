@@ -57,9 +57,7 @@ def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     harness.comment_and_settle("anna", "WAZAA#29", f"An agent's summary.\n\n{render_agent_mark('ab')}")
     harness.comment_and_settle("anna", "WAZAA#29", "/ecos why")
     harness.comment_and_settle("anna", "WAZAA#29", "/ecos repair FLUENCE#29 a remark for another issue")
-    harness.comment_and_settle(
-        "anna", "WAZAA#29", "/ecos repair #30 one\r\n\r\n/ecos repair #31 another\n/ecos why"
-    )
+    harness.comment_and_settle("anna", "WAZAA#29", "/ecos repair #30 one\r\n\r\n/ecos repair #31 another\n/ecos why")
 
     context = harness.call("ada", Context(CHORE))
 
