@@ -1,6 +1,7 @@
 """The rules for links between pull requests and issues."""
 
 from bot.record.link import Link
+from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -31,19 +32,19 @@ def is_valid_implementation_link(link: Link, state: State) -> bool:
 
 
 def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -> set[IssueId]:
-    """List the issues that ``pull`` closes or implements by a confirmed link, unless it has lost their work."""
+    """List the issues whose work ``pull`` has by a confirmed link or a runner's report, unless it has lost that.
+
+    A report counts without a link, since the description may be read late, or a person may have rewritten it.
+    """
 
     def shows_work(link: Link) -> bool:
         if link.relation is Relation.IMPLEMENTS and is_valid_implementation_link(link, state):
             return with_inferred or not state.links[link].is_inferred
         return link.relation is Relation.CLOSES and state.links[link].is_confirmed
 
-    return {
-        link.target
-        for link in state.links_of.get(pull, ())
-        if link.source == pull and shows_work(link)
-        if not is_work_removed(link.target, pull, state)
-    }
+    linked = {link.target for link in state.links_of.get(pull, ()) if link.source == pull and shows_work(link)}
+    delivered = {issue for issue, _ in list_pull_deliveries(pull, state)}
+    return {issue for issue in linked | delivered if not is_work_removed(issue, pull, state)}
 
 
 def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:

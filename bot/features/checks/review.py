@@ -241,7 +241,7 @@ def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> A
 
 
 def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
-    """Return the issues that ``pull`` closes or implements, as far as the readers may see them."""
+    """Return the issues whose work ``pull`` has, as far as the readers may see them."""
     return [
         issue
         for issue in sorted(list_issues_worked_on(pull, audience.state, with_inferred=True))

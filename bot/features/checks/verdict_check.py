@@ -19,7 +19,7 @@ from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, is_head_unread
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries, list_standing_deliveries
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.maintained_aspects import MaintainedAspect
@@ -41,18 +41,12 @@ def build_verdict_check(pull: IssueId, audience: Audience) -> CheckRun | None:
     is_untested = has_untested_commits(pull, head, state)
     verdicts = {
         issue: judge_issue(list_judged_commits(issue, pull, state, audience.words), has_untested_commits=is_untested)
-        for issue in _find_judged_issues(pull, state)
+        for issue in list_issues_worked_on(pull, state, with_inferred=True)
+        if issue.repo == pull.repo
     }
     written = state.written_aspects.get((pull, VERDICT_CHECK))
     last_run = written.details.get(CheckKept) if written else None
     return replace(render_verdict_check(verdicts, head, audience), known=last_run)
-
-
-def _find_judged_issues(pull: IssueId, state: State) -> set[IssueId]:
-    """Return the issues of its own repository that ``pull`` names, or whose work it has without naming them."""
-    named = {issue for issue in list_issues_worked_on(pull, state, with_inferred=True) if issue.repo == pull.repo}
-    delivered = {issue for issue, _ in list_pull_deliveries(pull, state)}
-    return named | {issue for issue in delivered if list_standing_deliveries(issue, pull, state)}
 
 
 def list_verdict_refreshes(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:

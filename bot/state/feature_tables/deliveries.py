@@ -3,11 +3,13 @@
 ``features/runs`` writes the table.
 """
 
+from collections.abc import Mapping
+
 from bot.frozen import dataclass
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
-from bot.state.table_index import TableIndex
+from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 from bot.vocabulary import IssueId, RepoId, TextId
 
@@ -48,7 +50,18 @@ RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
 """For each issue, the commits that runners pushed, oldest first. A runner of an already released version
 reports none.
 """
-_DELIVERIES_BY_REPO = TableIndex(RUNNER_DELIVERIES, lambda issue, _: issue.repo)
+
+
+def _group_by_pull(rows: Mapping[IssueId, tuple[Delivery, ...]]) -> dict[IssueId, list[tuple[IssueId, Delivery]]]:
+    groups: dict[IssueId, list[tuple[IssueId, Delivery]]] = {}
+    for issue in sorted(rows):
+        for delivery in rows[issue]:
+            if delivery.pull.repo == issue.repo:
+                groups.setdefault(delivery.pull, []).append((issue, delivery))
+    return groups
+
+
+_get_deliveries_by_pull = derive_once(RUNNER_DELIVERIES, _group_by_pull)
 
 
 def list_standing_deliveries(issue: IssueId, pull: IssueId, state: State) -> list[Delivery]:
@@ -103,5 +116,4 @@ def has_unpublished_work(pull: IssueId, state: State) -> bool:
 
 
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
-    rows = _DELIVERIES_BY_REPO.find_rows(pull.repo, state)
-    return [(issue, delivery) for issue in rows for delivery in rows[issue] if delivery.pull == pull]
+    return [*_get_deliveries_by_pull(state).get(pull, ())]

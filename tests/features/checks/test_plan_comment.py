@@ -92,6 +92,19 @@ def test_roll_up_follows_a_plan_from_the_work_to_its_closing():
 
 
 @pytest.mark.slow
+def test_review_shows_delivered_work_that_the_description_does_not_name():
+    harness = ThreadHarness([CALM, replace(DOUBTFUL, repo=CALM.repo)])
+    harness.finish_work()
+    pull = harness.pulls[CALM.repo]
+
+    harness.act_and_settle(acts.EditIssue, "anna", pull, None, harness.bodies[pull][0])
+
+    review = harness.read_opening()
+    assert "1 issue is worth" in review
+    assert "test_vat" in review
+
+
+@pytest.mark.slow
 def test_roll_up_counts_the_merges_since_the_last_look_at_the_plan(monkeypatch):
     log_if_changed = watcher.OutlookWatcher._log_if_changed
 
