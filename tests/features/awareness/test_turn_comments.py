@@ -6,14 +6,17 @@ import pytest
 
 from bot.features.awareness.news.facts import TOLD_TURNS
 from bot.features.awareness.news.tracker import FAULT_MEMORY, LASTING_AFTER
+from bot.features.awareness.news.worker import MAX_WAIT_FOR_ROLL_UP
 from bot.features.claims.tools.arguments import Ask
 from bot.features.runs import arguments as runs
 from bot.features.runs.turn import Turn, TurnCause
 from bot.features.runs.turns.texts import render_turn
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.orchestrator.say.mention import find_login_to_mention
 from bot.record.clients import AgentAttemptEnding
 from bot.vocabulary import HOUR, Language, RepoName, Visibility
+from tests.dashboard.night_harness import NightHarness, Work
 from tests.features.awareness.needs_harness import view
 from tests.features.runs.joint_harness import WEB, JointHarness
 from tests.features.runs.run_harness import POLICY, PROFILE, WAZAA, RunHarness
@@ -77,6 +80,21 @@ def test_finished_plan_gets_one_comment_whenever_the_leader_crashes(moment):
     assert "#issuecomment-" in text
     assert "`/ecos merge`" in text
     assert harness.list_own_comments(harness.issue) + harness.list_own_comments(pull) == []
+
+
+def test_call_to_the_review_waits_a_while_for_the_webhook_of_the_last_push(monkeypatch):
+    harness = NightHarness([Work("Count the carp"), Work("Chart the counts")])
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.do_next_issue()
+    harness.world.faults = FaultPlan(webhooks=WebhookRates(delayed=1.0, longest_delay=100 * HOUR))
+    monkeypatch.setattr(harness, "settle", lambda: None)
+
+    harness.do_next_issue()
+
+    harness.wait(MAX_WAIT_FOR_ROLL_UP - 10_000)
+    assert read_mentions(harness) == []
+    harness.wait(MAX_WAIT_FOR_ROLL_UP)
+    assert len(read_mentions(harness)) == 1
 
 
 def test_missing_runner_is_told_once_it_lasts_and_again_after_it_was_back():

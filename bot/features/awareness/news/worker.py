@@ -20,6 +20,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.branch_readings import is_head_unread
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.silence import get_silence_end
@@ -122,6 +123,13 @@ class TurnAnnouncer(FeatureWorker):
 
 def _is_settled(event: Event, tracker: NewsTracker, state: State, now: Instant) -> bool:
     """Return whether ``event`` has stayed, and the review that its comment links to is written or overdue."""
-    assert event.item is not None
-    awaits_roll_up = event.kind == PLAN_FINISHED and not is_review_on_github(event.item, state)
+    awaits_roll_up = event.kind == PLAN_FINISHED and not _is_review_current(event, state)
     return tracker.measure_age(event, now) >= (MAX_WAIT_FOR_ROLL_UP if awaits_roll_up else LOOK_INTERVAL)
+
+
+def _is_review_current(event: Event, state: State) -> bool:
+    """Return whether the plan's roll-up reviews the last pushes. A runner's report can come before their webhooks."""
+    assert event.item is not None
+    assert event.entry is not None
+    has_unread_head = any(is_head_unread(pull, state.head_commits.get(pull, ""), state) for pull in event.entry.pulls)
+    return is_review_on_github(event.item, state) and not has_unread_head
