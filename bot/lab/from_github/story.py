@@ -106,7 +106,8 @@ class FromGitHub:
         [doubtful] = (issue for issue in self._example["issues"] if "mistake" in issue)
         [unwanted] = (issue for issue in self._example["issues"] if "objection" in issue)
         _require_words(doubtful["mistake"]["paths"][-1], review)
-        _require_words(unwanted["objection"], review)
+        # ecos calls marie without waiting for the review of the whole plan.
+        await self._wait_until(lambda: _has_words(unwanted["objection"], read_rollup(lab, self.plan)))
         checks = [(pull, find_verdict_check(lab, pull)) for pull in list_pulls(lab)]
         doubts = [(pull, check) for pull, check in checks if check and check.conclusion == "neutral"]
         if len(doubts) != 1 or not doubts[0][1].output.annotations:
@@ -175,6 +176,10 @@ class FromGitHub:
             self._tell(f"A runner ends {event['item']}: {event['detail']}")
 
 
+def _has_words(words: str, markdown: str) -> bool:
+    return words in markdown.replace("\\", "")
+
+
 def _require_words(words: str, markdown: str) -> None:
-    if words not in markdown.replace("\\", ""):
+    if not _has_words(words, markdown):
         raise Outage(f'this comment does not say "{words}": {markdown}')
