@@ -1,7 +1,7 @@
 """The rules for links between pull requests and issues."""
 
 from bot.record.link import Link
-from bot.state.feature_tables.deliveries import list_pull_deliveries
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -43,7 +43,9 @@ def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -
         return link.relation is Relation.CLOSES and state.links[link].is_confirmed
 
     linked = {link.target for link in state.links_of.get(pull, ()) if link.source == pull and shows_work(link)}
-    delivered = {issue for issue, _ in list_pull_deliveries(pull, state)}
+    deliveries = RUNNER_DELIVERIES.of(state)
+    # Once an issue was redone elsewhere, ecos no longer checks whether ``pull`` still has its work.
+    delivered = {issue for issue, _ in list_pull_deliveries(pull, state) if deliveries[issue][-1].pull == pull}
     return {issue for issue in linked | delivered if not is_work_removed(issue, pull, state)}
 
 

@@ -18,6 +18,7 @@ from bot.state.feature_tables.deliveries import (
 )
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
+from bot.work.pulls import list_issues_worked_on
 from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB_ISSUE, build_state
 
 PROOF = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
@@ -115,3 +116,16 @@ def test_weakening_and_uncovered_work_outlast_a_repair_and_ignored_failures_do_n
         has_ignored_failures(PULL, state),
         has_uncovered_work(PULL, state),
     ) == flags
+
+
+@pytest.mark.parametrize(
+    ("rows", "issues"),
+    [
+        ([deliver(WORK)], {ISSUE}),
+        ([deliver(WORK), (REMOVED_WORK, ISSUE, RemovedWork(PULL))], set()),
+        ([deliver(WORK, replace(WORK, pull=OTHER_ISSUE)), (REMOVED_WORK, ISSUE, RemovedWork(OTHER_ISSUE))], set()),
+    ],
+    ids=["delivered", "removed", "redone and removed elsewhere"],
+)
+def test_issue_without_a_link_is_reviewed_where_its_last_work_is(rows, issues):
+    assert list_issues_worked_on(PULL, build_state(*rows), with_inferred=False) == issues
