@@ -16,6 +16,7 @@ from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
+from bot.record.draft import PROPOSAL_EXPIRY
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
@@ -176,7 +177,7 @@ def compare_with_twin(weeks, answers):
     remove_leftover_labels(weeks, twin)
     remove_leftover_relations(weeks, twin, answers)
     approve_issues_of_other_ledgers(weeks)
-    reject_proposals_of_other_ledgers(weeks, twin, answers)
+    reject_differing_proposals(weeks, twin, answers)
     if weeks.world.store is not before:
         weeks.settle()
     links, twin_links = list_links(weeks.laptop), list_links(twin)
@@ -222,12 +223,20 @@ def approve_issues_of_other_ledgers(weeks):
             perform_user_act(weeks.world, UserAct(weeks.now, "nora", "approve-text", issue.title))
 
 
-def reject_proposals_of_other_ledgers(weeks, twin, answers):
-    """Reject a plan's open proposals on both bots, if another ledger has answered the last step that counted."""
+def reject_differing_proposals(weeks, twin, answers):
+    """Reject a plan's open proposals on both bots, where the two are right to differ.
+
+    Either another ledger has answered the last step that counted. Or the laptop made its proposal after a sleep, and
+    only the twin's has expired so far.
+    """
     for plan in PLANS:
         steps = [deed for deed in list_commands(weeks) if deed.item == plan and deed.what in ("split", "approve")]
         counted = [deed for deed in steps if not is_refused(weeks, deed, answers)]
-        if not counted or not is_of_other_ledger(weeks, find_answer_time(weeks, counted[-1])):
+        if not counted:
+            continue
+        answered = find_answer_time(weeks, counted[-1])
+        expires_later = counted[-1].at <= twin.now - PROPOSAL_EXPIRY < answered
+        if not (is_of_other_ledger(weeks, answered) or expires_later):
             continue
         for bot in (weeks.laptop, twin):
             if find_issue(bot.world.store, plan).at in (draft.item for draft in OPEN_DRAFTS.of(bot.state).values()):
