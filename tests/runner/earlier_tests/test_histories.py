@@ -114,7 +114,7 @@ async def test_earlier_tests_on_a_joint_branch_include_those_of_earlier_issues(m
 
 
 @long
-async def test_tests_of_a_dropped_issue_are_not_missed(machine):
+async def test_tests_of_a_dropped_issue_are_not_missed(machine, tmp_path):
     second = await join_two_issues(
         machine, write_project(price=1, tax=2, fee=3), write_project(price=1, tax=2, fee=3, tip=4)
     )
@@ -122,9 +122,13 @@ async def test_tests_of_a_dropped_issue_are_not_missed(machine):
     await machine.lab.stage.rest()
     await machine.do_jobs("revert")
 
-    agent = script_agent(write_project(price=1, tax=2, tip=4))
-    assert await machine.run_once(agent, UNITTEST) == ["pull-request"]
+    starts = tmp_path / "starts"
+    agent = f"echo started >> {shlex.quote(str(starts))}; {script_agent(write_project(price=1, tax=2, tip=4))}"
+    endings = await machine.run_once(agent, UNITTEST)
 
+    # What is left gets tested by the revert's job or by one more attempt, whichever asks first. Neither needs an agent.
+    assert endings in (["pull-request"], ["pull-request"] * 2)
+    assert starts.read_text() == "started\n"
     assert list_deliveries(machine, second)[-1].is_repair
     assert read_last_proof(machine, second).earlier_tests.outcome == "pass"
 
