@@ -102,6 +102,7 @@ def check_answers(weeks, answers):
         notices = [(at, text) for at, text in replies if "restored from a backup" in text]
         assert len(notices) <= 1, notices
         replies = [reply for reply in replies if reply not in notices] or notices
+        replies = [(at, text) for at, text in replies if not is_unproven_reply(weeks, deed, at)] or replies
         if not faces and not replies and is_before_installation(weeks, deed):
             continue
         answered = find_answer_time(weeks, deed)
@@ -116,6 +117,15 @@ def check_answers(weeks, answers):
         if not has_two_writers:
             decided = max(list_decision_times(weeks, deed, replies))
             check_lateness(weeks, deed, decided, "".join(text for _, text in replies), told)
+
+
+def is_unproven_reply(weeks, deed, posted_at):
+    """Tell whether another installation replied and was removed before it reacted, and a restore followed.
+
+    Anybody can imitate such a reply, so it must not keep the restored ledger from answering the command.
+    """
+    is_of_other_installation = weeks.has_new_folder and weeks.copied.overlaps(posted_at, posted_at)
+    return is_of_other_installation and weeks.copied.end <= weeks.lost.end <= find_answer_time(weeks, deed)
 
 
 def is_before_installation(weeks, deed):
@@ -235,7 +245,7 @@ def reject_differing_proposals(weeks, twin, answers):
         if not counted:
             continue
         answered = find_answer_time(weeks, counted[-1])
-        expires_later = counted[-1].at <= twin.now - PROPOSAL_EXPIRY < answered
+        expires_later = counted[-1].what == "split" and counted[-1].at <= twin.now - PROPOSAL_EXPIRY < answered
         if not (is_of_other_ledger(weeks, answered) or expires_later):
             continue
         for bot in (weeks.laptop, twin):
