@@ -302,6 +302,7 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
     """Print the jobs that the runner would start, without starting any, and return the exit code."""
     folder = locate_runner_folder(environment, options.folder)
     async with open_runner_parts(environment, profile, folder) as parts:
+        parts.workspaces.takes_leases = False
         # The bot knows by the runner's name which repositories wait after a fault on this machine.
         name = parts.folder.read_runner_name(profile.name) or "dry-run"
         request = await _build_work_request(parts, options, name)

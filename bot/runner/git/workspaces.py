@@ -29,6 +29,8 @@ class WorkspaceStore:
         self._folder = folder.resolve()
         self.pulls = pulls
         self.git = Git.from_user_environment(environment)
+        self.takes_leases = True
+        """Whether a clone is marked as in use. A dry run needs only its path, and turns that off."""
         self._clones: dict[str, BareClone] = {}
         self._lasting_leases: Leases = {}
         weakref.finalize(self, release_clones, self._lasting_leases)
@@ -36,7 +38,7 @@ class WorkspaceStore:
     async def open_for_issue(
         self, ref: IssueRef, title: str, branch: str | None = None, rules: PublishRules | None = None, joint: str = ""
     ) -> Workspace:
-        """Return the workspace of the issue ``ref``, without writing anything yet. Raises Outage.
+        """Return the workspace of the issue ``ref``, without creating it yet. Raises Outage.
 
         ``branch`` is the branch of the issue's pull request, if it has one. ``joint`` is the first name of
         the plan's branch, if the work joins one.
@@ -79,9 +81,10 @@ class WorkspaceStore:
     def get_clone(self, remote: RemoteRepository) -> BareClone:
         """Return the clone of ``remote``, which stays on disk until the calling attempt or job has ended."""
         clone = self._open_clone(str(remote.id))
-        with suppress(OSError):  # The first use of a folder that cannot be written says so.
-            clone.make_folder()
-            lease_clone(clone.folder, self._lasting_leases)
+        if self.takes_leases:
+            with suppress(OSError):  # The first use of a folder that cannot be written says so.
+                clone.make_folder()
+                lease_clone(clone.folder, self._lasting_leases)
         return clone
 
     def list_clones(self) -> list[BareClone]:
