@@ -3,10 +3,11 @@
 import asyncio
 from contextlib import aclosing
 from dataclasses import replace
+from unittest.mock import patch
 
 from bot.features.drafts.table import list_open_drafts
 from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.features.runs.operations import TAKE_JOB, TOGETHER
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant
@@ -16,10 +17,12 @@ from bot.lab.runs.person import name_of
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
 from bot.lab.sandbox.model.commits import tip
 from bot.record.draft import DraftPurpose
+from bot.runner.jobs import loop
 from bot.runner.slots import AgentRunner
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.pin_trials import is_trial_due
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.repairs import list_flaw_names
 from bot.vocabulary import PinStage
@@ -63,8 +66,10 @@ class WholePath:
         self._faults = set()
         self._events = []
         self._running = None
+        self._has_asked_for_jobs = False
 
     def _choose_fault(self, kind):
+        self._has_asked_for_jobs |= kind == f"rpc {TAKE_JOB.name}"
         fault = (kind, self._step, len(self._store.commits))
         if fault in self._faults or not self._is_chosen(kind):
             return None
@@ -94,7 +99,8 @@ class WholePath:
                 await self._split_and_approve()
                 self._running = asyncio.create_task(runner.run())
                 try:
-                    return await self._review_and_merge()
+                    with patch.object(loop, "POLL_INTERVAL_SECONDS", 0.2):
+                        return await self._review_and_merge()
                 finally:
                     runner.stop()
                     await self._running
@@ -142,7 +148,7 @@ class WholePath:
         return (
             sum(map(len, RUNNER_DELIVERIES.of(state).values())) >= deliveries
             and all(state.head_commits.get(pull.at) == pull.branch.head for pull in pulls)
-            and not any(list_flaw_names(pull.at, state) for pull in pulls)
+            and not any(list_flaw_names(pull.at, state) or is_trial_due(pull.at, state) for pull in pulls)
         )
 
     async def _wait(self, step, condition):
@@ -160,10 +166,13 @@ class WholePath:
                 return
             # After a long leap the last poll looks outdated, and ecos merges nothing.
             self._lab.skip(2_000 if step == "merge" else 10_000)
+            self._has_asked_for_jobs = False
         details = [event.detail for event in self._events if event.ending]
         raise AssertionError("\n".join((f"The {step} stalls.", *details, *self._lab.comments(PLAN)[-2:])))
 
     def _is_anything_at_work(self):
+        if self._running and not self._has_asked_for_jobs:
+            return True  # The runner asks by the real clock. If the lab's ran ahead, the bot would report it missing.
         stage = self._lab.stage
         pulls = (item for item in self._store.issues.values() if item.branch and item.open)
         pin_stages = {find_pin_stage(pull.at, pull.branch.head, self._state) for pull in pulls}
