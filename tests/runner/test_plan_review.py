@@ -58,7 +58,16 @@ async def test_reviewer_gets_all_pull_requests_and_its_findings_are_shown_with_v
         assert "The page reads another table." in await run_command(machine, "plan", PLAN)
         assert "of which reviews: " in await run_command(machine, "run", "status")
         assert "review-time" in await run_command(machine, "crewai", "--monitor-performance")
-        await machine.lab.until(lambda: "s of review |" in "".join(machine.lab.comments("shop/api#1")))
+
+
+@pytest.mark.long
+async def test_table_of_attempts_that_follows_a_failure_shows_the_time_of_the_review(machine):
+    machine.configure(reviewer="critic", reviewer_profile=AgentLaunchProfile("critic", ("sh", "-c", _REVIEWER)))
+
+    endings = await machine.run_once(f"{OWN_FILE}; rm broken || echo yes > broken", "test ! -e broken")
+
+    assert endings == ["tests-failed", "pull-request"]
+    await machine.lab.until(lambda: "s of review |" in "".join(machine.lab.comments("shop/api#1")))
 
 
 async def test_reviewer_gets_no_unshared_code_and_no_token_and_publishes_nothing(tmp_path):
