@@ -111,6 +111,21 @@ def test_overwritten_edit_is_restored_or_reported_when_webhook_misreports_old_bo
     assert lost > 0, "the edit came between"
 
 
+def test_overwritten_edit_is_restored_if_a_comment_shows_it_before_its_own_webhook() -> None:
+    harness = Misled(RIGHT["right"])
+    harness.run_until_idle()
+    harness.world.faults = NEWS["late, twice, out of order"]
+    harness.approve("now")
+    harness.comment("tom", PLAN, "A word.")
+    for _ in range(4):
+        harness.step()
+    harness.add("One more line.")
+    harness.comment("tom", PLAN, "Another word.")
+    harness.rest()
+
+    assert harness.last_stands
+
+
 deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
 LATE_RESTORE = [("add", 10), ("empty", 5), ("approve", 0), ("comment", 10), ("add", 8), ("comment", 3)]
 """ecos overwrites two edits, and hears of the first one only after the second."""

@@ -12,7 +12,7 @@ from operator import attrgetter
 from bot.frozen import dataclass
 from bot.record.action import Restore
 from bot.record.fact import ItemBodyTextSeen
-from bot.record.inbound import Inbound, ItemChange, ItemWritten
+from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten
 from bot.state.maintained_aspects import maintains_part_of_body
 from bot.state.model import State
 from bot.text.markdown.blocks import normalize_newlines
@@ -51,6 +51,16 @@ def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[I
         item.id, known_item.body, item.created_at if is_known_body_older else item.updated_at
     )
     return earlier_body, edit
+
+
+def keep_first_body(known_item: ItemSnapshot, state: State) -> Iterator[ItemBodyTextSeen]:
+    """Yield the fact that stores the known body before another replaces it, if ecos writes there and has stored none.
+
+    Another event, such as a comment, may show an edit before the edit's own webhook arrives. A write of ecos may
+    still rest on the body from before.
+    """
+    if known_item.id not in state.body_edits and maintains_part_of_body(known_item.id, state):
+        yield ItemBodyTextSeen(known_item.id, known_item.body, known_item.created_at)
 
 
 def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> Iterator[TextId]:

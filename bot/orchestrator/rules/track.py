@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from bot.frozen import replace
 from bot.orchestrator.inputs.admission import must_await_survey
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.edit_conflict import keep_first_body
 from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source, is_imported, is_stale_import
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
@@ -211,6 +212,8 @@ def _record_item(item: ItemSnapshot, situation: Situation, since: Instant | None
     if known_item is None or (
         known_item.updated_at <= item.updated_at and (known_item != deduplicated or has_new_state_time)
     ):
+        if known_item is not None and known_item.body != deduplicated.body:
+            yield from keep_first_body(known_item, situation.known)
         yield ItemObserved(deduplicated, since)
 
 
