@@ -152,6 +152,20 @@ def test_either_or_dependency_needs_one_closed_blocker_and_is_not_mirrored_to_gi
     assert gate.list_labels(issue) == ["blocked"]
 
 
+def test_status_marks_the_blockers_of_which_one_is_enough() -> None:
+    gate = GateHarness()
+    issue = gate.create_issue("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20\n\nDepends on DevTools#162")
+    gate.settle()
+
+    gate.comment_and_settle("anna", issue, "/ecos status")
+
+    rows = [row for row in gate.list_reply_texts(issue)[-1].splitlines() if row.startswith("- ")]
+    required = [row for row in rows if "one of its alternatives is enough" not in row]
+    assert len(rows) == 3
+    assert len(required) == 1
+    assert "DevTools/issues/162" in required[0]
+
+
 def test_reference_in_comment_becomes_link_when_target_issue_is_opened_later() -> None:
     gate = GateHarness()
     gate.comment_and_settle("anna", "WAZAA#31", "Blocked by FLUENCE#21")

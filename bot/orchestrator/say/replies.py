@@ -248,6 +248,8 @@ def _render_link_row(item: IssueId, link: Link, audience: Audience) -> str:
     state_suffix = f" · {texts.state(value=snapshot.state.value)}" if snapshot else ""
     if get_end_reason(other, audience.state) is ReasonKind.UNMERGED:
         state_suffix = f" · {texts.unmerged()}"
+    if link.relation is Relation.DEPENDS_ON and link.source == item and audience.state.links[link].is_alternative:
+        state_suffix += f" {texts.alternative_note()}"
     return f"- {render_link_phrase(item, link, audience)}{audience.render_title(other)}{state_suffix}"
 
 
