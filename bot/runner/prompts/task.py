@@ -41,7 +41,7 @@ The current folder is a git worktree of {repository}, on a branch for this issue
   in a paragraph of your summary that begins with "{changed_tests}".
 - If a test seems wrong, or cannot pass together with what the issue asks for, leave it as it is,
   run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
-- A change in .github/workflows/ is pushed only after a person has approved it.
+- A change in .github/workflows/, .github/actions/ or an action.yml is pushed only after a person has approved it.
 - Nobody reads your output while you work. To reach people, use these commands:
   - `ecos note '{item}' 'TEXT'` leaves a note for whoever works on this or a dependent issue next.
   - `ecos discovered 'TITLE'` files other work that you found.
