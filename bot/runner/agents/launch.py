@@ -14,6 +14,7 @@ from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.unattended import build_unattended_variables
 from bot.system.places import (
     append_current_folder,
     find_command,
@@ -314,6 +315,8 @@ class LaunchJob:
             | self._add_to_profile_variables(passed_through | from_profile)
             | dict(self.variables if agent else {})
         )
+        if agent and self.profile.acp:
+            variables |= build_unattended_variables(variables)
         return variables | {
             name: f"{variables.get(name, '')} {options}".lstrip() for name, options in self.added_options
         }

@@ -1,0 +1,65 @@
+"""Which settings keep an agent from waiting for a person, and which of the user's own settings stay."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.profiles import load_profile
+
+DENIALS = [(tool, "deny") for tool in ("question", "suggest", "plan_enter", "plan_exit")]
+NO_SUBAGENTS = ("task", "deny")
+each_variable = pytest.mark.parametrize("variable", ["KILO_PERMISSION", "OPENCODE_PERMISSION"])
+
+
+def build_job(folder, settings, shell=None, name="kilo"):
+    file = folder / "profiles.yml"
+    file.write_text(json.dumps({name: settings}), "utf-8")
+    folders = map(Path, ("/srv/api", "/srv/clone", "/srv/own", "/srv/log"))
+    return LaunchJob(load_profile(name, file, {}), "acme/api", *folders, shell or {})
+
+
+def list_rules(job, variable):
+    return [*json.loads(job.build_environment(agent=True)[variable]).items()]
+
+
+@each_variable
+@pytest.mark.parametrize(
+    ("name", "settings"),
+    [
+        ("kilo", {"environment": {"KILO_TELEMETRY_LEVEL": "off"}}),
+        ("kilo", {"command": ["npx", "@kilocode/cli", "acp"]}),
+        ("house", {"extends": "opencode"}),
+        ("house", {"command": ["kilo", "acp"], "acp": True}),
+    ],
+)
+def test_tools_for_people_are_off_however_the_profile_starts_the_agent(tmp_path, variable, name, settings):
+    job = build_job(tmp_path, settings, name=name)
+    assert list_rules(job, variable) == [NO_SUBAGENTS, *DENIALS]
+    assert job.build_environment(agent=True)["KILO_CLIENT"] == "acp"
+    assert variable not in job.build_environment(agent=False)
+
+
+@each_variable
+@pytest.mark.parametrize("is_from_shell", [False, True])
+@pytest.mark.parametrize(
+    ("own_rules", "kept"),
+    [
+        ('{"bash": {"rm *": "deny"}}', [("bash", {"rm *": "deny"}), NO_SUBAGENTS]),
+        ('{"question": "allow", "*": "allow"}', [("*", "allow"), NO_SUBAGENTS]),
+        ('{"task": "allow"}', [("task", "allow")]),
+        ('"ask"', [("*", "ask"), NO_SUBAGENTS]),
+        ("{no json", [NO_SUBAGENTS]),
+        ("[]", [NO_SUBAGENTS]),
+    ],
+)
+def test_own_rules_in_the_same_variable_stay_before_the_denials(tmp_path, variable, is_from_shell, own_rules, kept):
+    settings = {"variables": [variable]} if is_from_shell else {"environment": {variable: own_rules}}
+    job = build_job(tmp_path, settings, {variable: own_rules})
+    assert list_rules(job, variable) == [*kept, *DENIALS]
+
+
+def test_container_gets_the_variables_that_turn_the_tools_off(tmp_path):
+    job = build_job(tmp_path, {"wrapper": ["docker", "run", "-e", "{variable}", "image"]})
+    assert {"KILO_PERMISSION", "KILO_CLIENT"} <= set(job.build_agent_command())
