@@ -51,7 +51,7 @@ class SavedAttempt:
     error: str = ""
     """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
     broke_off: bool = False
-    """Whether the last agent that changed anything did not finish."""
+    """Whether there is unpublished work, and the last agent did not finish."""
     text_digest: str = ""
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False

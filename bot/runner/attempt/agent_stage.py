@@ -18,7 +18,12 @@ from bot.runner.attempt.intent import apply_lone_title, record_summary, record_t
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.agent_errors import may_be_outage, reads_like_outage
+from bot.runner.blame.agent_errors import (
+    build_agent_failure_signature,
+    may_be_outage,
+    mentions_service,
+    reads_like_outage,
+)
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -122,8 +127,6 @@ class AgentStage:
         elif self._files.read_saved_attempt().misses_edit:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
-        if has_finished and self._has_remarks and self._is_answer_of_model(agent_exit):
-            self._files.update_attempt(broke_off=False)  # Its words settle what an earlier agent had begun.
         result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
         if result.ending not in _ENDINGS_THAT_NEED_A_CHANGE:
             return result
@@ -166,6 +169,13 @@ class AgentStage:
 
     def _clean_words(self, workspace: Workspace, words: str) -> str:
         return sanitize_text(self._parts, self._job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
+
+    def _has_ended_well(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
+        """Return whether the agent has finished. Some agents exit normally in an outage, which does not count."""
+        if agent_exit.kind != "exited":
+            return False
+        last_lines = build_agent_failure_signature(agent_exit, self._parts.build_launch_job(self._job, workspace))
+        return self._is_answer_of_model(agent_exit) or not mentions_service(last_lines)
 
     def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
@@ -248,6 +258,8 @@ class AgentStage:
             self._tester.build_launch_job(workspace, surroundings), prompt, self._claim.progress
         )
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
+        if self._has_ended_well(workspace, agent_exit):
+            self._files.update_attempt(broke_off=False)  # Even without a change: it has found nothing left to do.
         await record_summary(self._parts, self._job, workspace)
         return agent_exit
 
@@ -298,7 +310,11 @@ class AgentStage:
         saved = self._files.read_saved_attempt()
         # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(saved.before)
-        self._files.update_attempt(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
+        if saved.error:
+            broke_off = bool(has_changed) or workspace.has_unpublished_commit
+        else:
+            broke_off = saved.broke_off and not has_changed
+        self._files.update_attempt(before="", broke_off=broke_off)
         is_for_fallback = self._job.has_fallback and (has_changed or saved.broke_off)
         if saved.error and (is_for_fallback or (has_changed and not self._is_last_attempt)):
             return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")

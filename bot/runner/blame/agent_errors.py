@@ -67,6 +67,11 @@ def reads_like_outage(words: str) -> bool:
     return bool(_ERROR_OPENING_PATTERN.match(words) and _SERVICE_WORD_PATTERN.search(words.partition("\n")[0]))
 
 
+def mentions_service(failure: FailureSignature) -> bool:
+    """Return whether an agent's last lines speak of a network or a service, as they would after an outage."""
+    return any(map(_SERVICE_WORD_PATTERN.search, failure.lines))
+
+
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:
     """Return whether two agents ended in the same way, and with similar last lines of output."""
     if first.ending != second.ending:

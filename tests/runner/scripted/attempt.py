@@ -119,6 +119,7 @@ class ScriptedAttempt:
         self.turns = []
         """What the agent still does, as `WORK`, `WORK ENDING` or `WORK ENDING SUMMARY`. The work `-` is none."""
         self.dollars_per_turn = None
+        self.output = ""
         self.reviews = []
         """What the reviewer still answers: a finding, nothing, or `fails`."""
         self.answers = {
@@ -170,7 +171,7 @@ class ScriptedAttempt:
         if work != "-":
             self.workspace.record.commit = work
         self.repository.parts.get_agent_summary(self.job).save_message(summary)
-        return supervise.ProgramEnding(kind or "exited", f"the agent has {kind}")
+        return supervise.ProgramEnding(kind or "exited", f"the agent has {kind}", self.output)
 
     async def review(self, agent):
         words = self.reviews.pop(0)

@@ -1,5 +1,7 @@
 """Which work an attempt pushes, when it needs no agent, and what it tells the bot of the work."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from bot.features.runs.arguments import EarlierPush, JointBranchTarget
@@ -126,10 +128,63 @@ async def test_unfinished_work_is_pushed_only_by_the_last_attempt_and_with_a_war
     assert not broke_off or (attempt.announced.broke_off and result.delivered.proof.broke_off)
 
 
-@pytest.mark.parametrize(("turn", "broke_off"), [("-", True), ("more", False)])
-async def test_work_stays_unfinished_until_an_agent_changes_it_and_finishes(attempt, turn, broke_off):
+@pytest.mark.parametrize("first", ["crashed", "silent", "limit", "looped", "quota"])
+@pytest.mark.parametrize("second", ["-", "- exited It was complete.", "more"])
+async def test_work_is_not_called_broken_off_once_a_later_agent_has_finished(attempt, first, second):
+    await attempt.run(f"work {first}")
+
+    result = await attempt.run(second, token=11)
+
+    assert (result.ending, result.broke_off, result.delivered.proof.broke_off) == ("pull-request", False, False)
+
+
+async def test_work_of_a_stopped_or_killed_runner_is_not_called_broken_off_once_an_agent_has_finished(attempt):
+    attempt.files.save_attempt(SavedAttempt(9, "agent", before="base", error="the agent was interrupted"))
+    attempt.workspace.record.commit = "work"
+    result = await attempt.run("-")
+    assert (result.ending, result.broke_off) == ("pull-request", False)
+
+
+async def test_runner_that_restarts_right_after_a_finished_agent_does_not_call_the_work_broken_off(attempt):
     await attempt.run("work crashed")
-    assert (await attempt.run(turn, token=11)).broke_off is broke_off
+    attempt.workspace.collect_changes = Mock(side_effect=OSError("the runner ends here"))
+    await attempt.run("-", token=11)
+    del attempt.workspace.collect_changes
+
+    result = await attempt.run(token=11)
+
+    assert (result.ending, result.broke_off) == ("pull-request", False)
+
+
+@pytest.mark.parametrize(
+    ("words", "output", "broke_off"),
+    [
+        ("", "Nothing is left to do.", False),
+        ("", "Bad Gateway", True),
+        ("API Error: 502", "API Error: 502", True),
+        ("The API is complete.", "BEGIN SUMMARY\nThe API is complete.\nEND SUMMARY", False),
+    ],
+)
+async def test_agent_that_exits_normally_in_an_outage_has_not_finished_the_work(attempt, words, output, broke_off):
+    await attempt.run("work crashed")
+    attempt.output = f"--- the agent: coder\n{output}"
+    assert (await attempt.run(f"- exited {words}", token=11)).broke_off is broke_off
+
+
+@pytest.mark.parametrize("second", ["- crashed", "more crashed"])
+async def test_work_is_called_broken_off_if_only_an_earlier_agent_has_finished(attempt, second):
+    attempt.files.save_attempt(SavedAttempt(9, "agent", before="base"))  # It ended with a question.
+    attempt.workspace.record.commit = "work"
+    assert (await attempt.run(second, is_last=True)).broke_off
+
+
+async def test_merge_of_the_base_is_not_called_broken_off_after_an_agent_that_left_no_work(attempt):
+    attempt.workspace.begin_at("tip", is_behind=True)
+    await attempt.run("- crashed", turn=1, needs_repair=("checks-failed",))
+
+    result = await attempt.run(token=11, turn=1, needs_repair=("conflicts",))
+
+    assert (result.ending, result.broke_off) == ("pull-request", False)
 
 
 @pytest.mark.parametrize(("has_fallback", "ending"), [(False, "pull-request"), (True, "crashed")])
