@@ -1,5 +1,7 @@
 """The runner pushes a change of workflows only as a person has approved it. The tests use real git."""
 
+import re
+import sys
 from dataclasses import replace
 
 import pytest
@@ -26,6 +28,7 @@ pytestmark = pytest.mark.anyio
 
 ISSUE = "shop/api#1"
 CI = ".github/workflows/ci.yml"
+ACTION = ".github/actions/ship/action.yml"
 AGENT = f"mkdir -p .github/workflows; echo 'on: push' >> {CI}"
 
 
@@ -73,14 +76,41 @@ async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(mac
 async def test_missing_scope_or_diff_that_cannot_be_shown_leaves_the_push_to_a_person(machine):
     job = (await machine.claim_issue(AGENT)).job
 
-    async def find_ending(diff):
-        return (await hold_workflows(machine.parts, job, WorkflowsUnapproved("", diff))).ending
+    async def find_ending(diff, paths=(ACTION, CI)):
+        return (await hold_workflows(machine.parts, job, WorkflowsUnapproved("", diff, paths))).ending
 
     assert await find_ending("+on: push") == "awaits-approval"
     assert await find_ending("x" * (MAX_EXACT_DIFF_CHARS + 1)) == "workflow-files"
     assert await find_ending(f"-token: {TOKEN}") == "workflow-files"
     remove_scope(machine)
     assert await find_ending("+on: push") == "workflow-files"
+    assert await find_ending("+runs:", [ACTION]) == "awaits-approval"
+
+
+async def test_local_action_is_pushed_after_its_approval_by_a_token_without_the_scope(machine):
+    remove_scope(machine)
+    assert await machine.run_once("echo runs: > action.yml") == ["awaits-approval"]
+    assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
+    await approve(machine)
+    assert await machine.run_once("false") == ["pull-request"]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="needs symbolic links")
+async def test_diff_has_each_moved_and_linked_file_of_an_action_and_none_that_the_base_brought(tmp_path):
+    origin = FakeGitOrigin(tmp_path)
+    (origin.person / "action.yml").symlink_to("steps.yml")
+    origin.push("main", {"steps.yml": "old\n", ACTION: "runs:\n"})
+    await publish_workspace(await origin.open_prepared_workspace(), {"b.txt": "b"})
+    origin.push("main", {"other/action.yaml": "runs:\n"})
+    work = await origin.open_prepared_workspace()
+    await publish_workspace(work, {"c.txt": "c"})
+
+    work = await origin.open_prepared_workspace()
+    many = {f".github/actions/ship/{number}.js": "" for number in range(100, 250)}
+    with pytest.raises(WorkflowsUnapproved, match="and 142 more") as refusal:
+        await publish_workspace(work, many | {"steps.yml": "new\n", ACTION: None, "moved.yml": "runs:\n"})
+    assert re.findall(r"^diff --git a/(\S+)", refusal.value.diff, re.MULTILINE) == [*many, ACTION, "steps.yml"]
 
 
 def test_terminal_of_an_agent_cannot_approve(tmp_path):

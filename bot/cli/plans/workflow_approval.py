@@ -43,21 +43,25 @@ def approve_workflows_or_draft(
 
 def _approve_workflows(environment: Mapping[str, str], plan: str, *, is_confirmed: bool) -> int:
     if is_in_agent_run(environment):
-        raise UserMistake("only a person can approve workflows: finish your work, and ecos will ask one")
+        raise UserMistake(
+            "only a person can approve workflows and local actions: finish your work, and ecos will ask one"
+        )
     plan = complete_item(strip_punctuation(plan), environment)
     diffs = call_as_operator(environment, LIST_WORKFLOWS, ListWorkflowDiffs(plan))
     if not diffs:
-        raise UserMistake(f"no change of a workflow waits in {plan}: `ecos plan '{plan}'` shows where its work is")
+        raise UserMistake(
+            f"no change of a workflow or local action waits in {plan}: `ecos plan '{plan}'` shows where its work is"
+        )
     for diff in diffs:
         print_safe_text(f"The proposed change for {', '.join(diff.issues)}:\n\n{diff.agent_diff}\n")
-    print_safe_text("A pushed workflow runs with the secrets of its repository.")
+    print_safe_text("Once pushed, a workflow or local action runs with the secrets of its repository.")
     if not (is_confirmed or has_terminal()):
         raise UserMistake("nothing was approved: run this on a terminal, or add --yes")
     if not (is_confirmed or click.confirm("Approve exactly these diffs?", err=True)):
         raise UserMistake("nothing was approved. For another change, edit the issue; to give it up, close the issue")
     versions = tuple(version for diff in diffs for version in diff.versions)
     count = call_as_operator(environment, APPROVE_WORKFLOWS, ApproveWorkflowDiffs(plan, versions))
-    message = f"Approved the workflows of {count} {'issue' if count == 1 else 'issues'}. A runner will push the work."
+    message = f"Approved the changes of {count} {'issue' if count == 1 else 'issues'}. A runner will push the work."
     issues = [issue for diff in diffs for issue in diff.issues]
     show_result({"ok": True, "issues": issues, "message": message}, [message])
     return 0

@@ -40,7 +40,7 @@ HOLD_REASON_TEXTS = {
     "minutes": "its time is used up",
     "dollars": "its budget is used up",
     "rejected": "its pull request was closed",
-    "workflow-files": "it changed workflow files",
+    "workflow-files": "it changed a workflow or local action",
     "foreign-commits": "other commits could not be merged",
     "stopped": "a person stopped it",
 }

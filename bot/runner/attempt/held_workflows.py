@@ -1,4 +1,4 @@
-"""Ends an attempt whose work changes a workflow: it waits for an approval, or else for a push by hand."""
+"""Ends an attempt that changes a workflow or a local action: it waits for an approval, or for a push by hand."""
 
 from contextlib import suppress
 
@@ -8,27 +8,30 @@ from bot.features.preflight.rights import check_token_scopes
 from bot.features.runs.arguments import RunnerJob
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.push_errors import WorkflowsUnapproved
+from bot.runner.git.workflows import needs_workflow_right
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 
 
 async def hold_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> AttemptResult:
-    if obstacle := await _find_obstacle_to_approval(parts, job, refusal.diff):
+    if obstacle := await _find_obstacle_to_approval(parts, job, refusal):
         return AttemptResult(AgentAttemptEnding.WORKFLOW_FILES, f"{obstacle}, and {refusal}")
     command = f'ecos approve --workflows "{job.item}"'
-    detail = f"its change of a workflow is not pushed until a person has approved it with `{command}`"
+    detail = f"its change of a workflow or local action is not pushed until a person has approved it with `{command}`"
     return AttemptResult(AgentAttemptEnding.AWAITS_APPROVAL, detail, workflow_diff=refusal.diff)
 
 
-async def _find_obstacle_to_approval(parts: RunnerParts, job: RunnerJob, diff: str) -> str:
+async def _find_obstacle_to_approval(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> str:
     if not job.takes_workflows:
         return "the bot is too old to ask for an approval"
     # A diff is shown whole or not at all, so it is neither cut nor masked.
-    if len(diff) > MAX_EXACT_DIFF_CHARS:
+    if len(refusal.diff) > MAX_EXACT_DIFF_CHARS:
         return "the diff is too long for an approval"
-    if parts.gather_secrets(job).find_known_secret_values(diff):
+    if parts.gather_secrets(job).find_known_secret_values(refusal.diff):
         return "the diff would show a secret"
+    if not needs_workflow_right(refusal.paths):
+        return ""
     with suppress(Outage):  # Then the push will tell.
         findings = await check_token_scopes(parts.pulls.github.send)
         if any(finding.problem is Problem.NO_WORKFLOW_SCOPE for finding in findings):

@@ -61,7 +61,7 @@ class PublishRules:
     changes_modes: bool = False
     """Whether the task or the summary speaks of executable bits."""
     approved_workflows: str = ""
-    """The digest of the only change of workflows that may be published."""
+    """The digest of the only change of workflows and local actions that may be published."""
 
     def may_be_litter(self, path: str) -> bool:
         return not (path in self.named_files or self.is_allowed(path))
@@ -69,11 +69,6 @@ class PublishRules:
     def is_allowed(self, path: str) -> bool:
         """Return whether ``path`` matches one of the ``allowed`` patterns, or lies in an allowed folder."""
         return any(fnmatchcase(path, pattern) or path.startswith(f"{pattern.rstrip('/')}/") for pattern in self.allowed)
-
-
-def is_workflow_file(path: str) -> bool:
-    """Return whether ``path`` belongs to a workflow, which would run with the repository's secrets."""
-    return path.lower().startswith(".github/workflows/")
 
 
 async def check_changes(

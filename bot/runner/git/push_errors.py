@@ -1,5 +1,7 @@
 """The exceptions that say why an agent's work is not pushed."""
 
+from collections.abc import Sequence
+
 from bot.errors import UserMistake
 
 
@@ -19,10 +21,11 @@ class NeedsPerson(UserMistake):
 
 
 class WorkflowsUnapproved(NeedsPerson):
-    """The work changes workflows as in ``diff``, which no person has approved."""
+    """The work changes the workflows or local actions at ``paths`` as in ``diff``, which no person has approved."""
 
-    def __init__(self, message: str, diff: str) -> None:
+    def __init__(self, message: str, diff: str, paths: Sequence[str]) -> None:
         super().__init__(message)
+        self.paths = paths
         self.diff = diff
 
 

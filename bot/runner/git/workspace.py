@@ -20,7 +20,7 @@ from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import check_not_rejected, choose_branch, find_base_branch, list_earlier_branches
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings, is_workflow_file
+from bot.runner.git.check import MAX_FINDINGS_PER_MESSAGE, PathProblem, PublishRules, check_changes, describe_findings
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
 from bot.runner.git.diff import read_diff, read_diff_digest
 from bot.runner.git.intent import WorkIntent
@@ -44,7 +44,12 @@ from bot.runner.git.unpublished.shelved import find_shelved_work
 from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
 from bot.runner.git.unpublished_ledger import make_printable
 from bot.runner.git.work_folder import SPARE_TREE_NAME, Copy, WorkFolder, name_test_checkout
-from bot.runner.git.workflows import lacks_workflow_right, read_workflow_diff
+from bot.runner.git.workflows import (
+    find_guarded_changes,
+    lacks_workflow_right,
+    needs_workflow_right,
+    read_workflow_diff,
+)
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
@@ -667,15 +672,15 @@ class Workspace:
             raise GitFailed("it is the default branch")
         record.sent = commit
         self._save_record(busy=record.busy)
-        if workflows := [*filter(is_workflow_file, changes.unpublished)]:
-            diff = await read_workflow_diff(self._clone.git, record.start, commit, workflows)
+        if guarded := await find_guarded_changes(self._clone.git, commit, changes.unpublished):
+            diff = await read_workflow_diff(self._clone.git, record.start, commit, guarded)
             if digest_exact_diff(diff) != self._rules.approved_workflows:
-                raise WorkflowsUnapproved(self._describe_push_by_hand(workflows, commit), diff)
+                raise WorkflowsUnapproved(self._describe_push_by_hand(guarded, commit), diff, guarded)
         try:
             await self._clone.push(git, record, commit)
         except PushRejected as rejection:
-            if workflows and lacks_workflow_right(rejection):
-                advice = self._describe_push_by_hand(workflows, commit)
+            if needs_workflow_right(guarded) and lacks_workflow_right(rejection):
+                advice = self._describe_push_by_hand(guarded, commit)
                 raise NeedsPerson(f"the token may not change workflows, and {advice}") from None
             record.sent = ""
             self._save_record(busy=record.busy)
@@ -731,13 +736,13 @@ class Workspace:
                 parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
         return await self._author.create_commit(changes.tree, parents, message)
 
-    def _describe_push_by_hand(self, workflows: Sequence[str], commit: str) -> str:
+    def _describe_push_by_hand(self, paths: Sequence[str], commit: str) -> str:
         target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
         command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
-        return (
-            f"the work on {self.ref} changes {sanitize_message(', '.join(workflows))}. "
-            f"Review it in {self.path}, and push it yourself: {command}"
-        )
+        names = sanitize_message(", ".join(paths[:MAX_FINDINGS_PER_MESSAGE]))
+        if unnamed := paths[MAX_FINDINGS_PER_MESSAGE:]:
+            names += f" and {len(unnamed)} more"
+        return f"the work on {self.ref} changes {names}. Review it in {self.path}, and push it yourself: {command}"
 
     def was_renamed(self) -> bool:
         """Return whether an attempt has meanwhile taken the workspace under a new name of its repository."""

@@ -8,11 +8,12 @@ from pathlib import Path
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
+from bot.runner.git.check import PublishRules, check_changes, describe_findings
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.project_files import read_project_files
+from bot.runner.git.workflows import find_guarded_changes
 from bot.runner.libraries.stand_ins import fill_placeholders
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.goals import PinGoal
@@ -174,8 +175,8 @@ class PinMover:
                 "Add `--registry` with the lock file's registry to the install command of the profile's "
                 "`setup`, or move the pin yourself."
             )
-        elif any(map(is_workflow_file, diff)):
-            problem = "it has changed a workflow"
+        elif await find_guarded_changes(self._git, result.commit, diff):
+            problem = "it has changed a workflow or a local action"
         elif all(goal.is_published for goal in result.moved):  # Only a trial has others, with local addresses.
             rules = PublishRules(parts.gather_secrets(), parts.profile.allow)
             findings = await check_changes(self._git, {self.head.commit: diff}, {}, rules)

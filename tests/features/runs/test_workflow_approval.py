@@ -164,7 +164,7 @@ def test_review_page_shows_readable_diffs_and_approves_them_for_a_writer_of_each
     assert anna.post(FORM, **form | {"versions": "older"}).status_code == 400
     assert list_approved(harness) == []
     page = anna.html(anna.post(FORM, **form).headers["location"])
-    assert ("The workflows are approved." in page, "nobody has begun it" in page) == (True, False)
+    assert ("The diffs are approved." in page, "nobody has begun it" in page) == (True, False)
     assert list_approved(harness) == sorted(harness.issues)
 
 

@@ -325,7 +325,7 @@ async def test_pin_command_that_writes_a_new_registry_into_a_lock_file_pushes_no
 async def test_pin_command_that_writes_a_workflow_or_a_secret_pushes_nothing(released):
     plan = released
     await plan.release()
-    for path in (".github/workflows/ci.yml", ".env"):
+    for path in (".github/workflows/ci.yml", "action.yml", ".env"):
         script = f"echo {{version}} > version; mkdir -p .github/workflows; echo KEY=1 > {path}"
         plan.machine.configure(pin=(("sh", "-c", script),))
         await plan.run_once()

@@ -10,6 +10,7 @@ import pytest
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import work_tests
 from bot.runner.folder import Folder
+from bot.runner.git import workflows
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.github.remote import RemoteRepository
@@ -83,6 +84,7 @@ class ScriptedRepository:
         monkeypatch.setattr(check, "read_earlier_suite", self.read_earlier_suite)
         monkeypatch.setattr(check, "build_earlier_commit", self.build_earlier_commit)
         monkeypatch.setattr(work_check, "read_diff", returning({"a.py": None}))
+        monkeypatch.setattr(workflows, "read_entries", returning({}))
         monkeypatch.setattr(Git, "hold_lock", lambda *_: nullcontext())
 
     def configure(self, **profile):

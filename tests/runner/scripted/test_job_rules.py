@@ -216,6 +216,7 @@ OTHER = "Add more\n\nEcos-Issue: 3"
         ([OWN, OTHER], {"conflicts": {"a.py": None}}, "conflict", []),
         ([OWN, OTHER], {"findings": {"a.py": PathProblem.SECRET}}, "fault", []),
         ([OWN, OTHER], {"reverted": WORKFLOW}, "fault", []),
+        ([OWN, OTHER], {"reverted": "action.yml"}, "fault", []),
         ([f"{OWN}\nEcos-Issue: 3"], {}, "fault", []),
         ([OWN], {}, "fault", []),
         (["Reworded", OTHER], {}, "fault", []),

@@ -1,1 +1,1 @@
-"""Shows the changes of workflows that runners keep, and lets a person approve them before their push."""
+"""Shows the changes of workflows and local actions that runners keep, and lets a person approve their push."""

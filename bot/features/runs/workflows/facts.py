@@ -40,7 +40,7 @@ class WorkflowApprovalCalled(FeatureInbound):
 
 @kind("workflows-held")
 class WorkflowsHeld(Fact):
-    """A runner keeps the finished work on ``item``, since it changes a workflow."""
+    """A runner keeps the finished work on ``item``, since it changes a workflow or a local action."""
 
     item: IssueId
     held: HeldWorkflows

@@ -12,7 +12,7 @@ from bot.features.runs.pin_arguments import PassedTests
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.author import SigningFailed, UserCommitMaker
-from bot.runner.git.check import PublishRules, check_changes, describe_findings, is_workflow_file
+from bot.runner.git.check import PublishRules, check_changes, describe_findings
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget, check_out_fresh
@@ -21,6 +21,7 @@ from bot.runner.git.program import GitFailed
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.reverting import build_revert_message, list_commits_to_revert, revert_commits
+from bot.runner.git.workflows import find_guarded_changes
 from bot.runner.github.description_edits import edit_description
 from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
 from bot.runner.jobs.session import JobSession
@@ -131,10 +132,10 @@ class _RevertRun:
         rules = PublishRules(self._parts.gather_secrets(), self._parts.profile.allow)
         if findings := await check_changes(git, diffs, {}, rules):
             raise ContentRefused(describe_findings(findings, rules.secrets))
-        if any(map(is_workflow_file, diffs[head.commit])):
+        if await find_guarded_changes(git, commit, diffs[head.commit]):
             target = (head.base.remote.clone_url, f"{commit}:refs/heads/{head.branch}")
             command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
-            raise ContentRefused(f"The revert changes a workflow. Push it yourself: {command}")
+            raise ContentRefused(f"The revert changes a workflow or a local action. Push it yourself: {command}")
 
     async def _push(self, commit: str) -> bool:
         """Check and push ``commit``. Return False if the branch has moved meanwhile. Raises ContentRefused."""
