@@ -20,6 +20,7 @@ LEFT = {
     "259d1766-together": "ledger",
     "84d507c3-review": "ledger",
     "84d507c3-notes": "ledger",
+    "ad2be073-batches": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 LEDGERS = OWN_DATA / "ledgers"

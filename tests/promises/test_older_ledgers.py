@@ -33,7 +33,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
-POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3"))]
+POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3", "ad2be073"))]
 """Left by a bot with a user's token. They have claims, questions, splits, runs, reviews and a request to merge."""
 
 
@@ -83,9 +83,10 @@ def test_state_rebuilt_from_old_ledger_contains_everything_in_its_snapshot(data:
 def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own(data: Path) -> None:
     texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
     seals = [seal for row in texts if (seal := find_seal(row[2].decode()))]
+    ((stored_key,),) = query_file(data / "own-writes.sqlite", "SELECT key FROM secret")
     own_writes = journal.OwnWriteJournal(partial(query_file, data / "own-writes.sqlite"), b"another key")
 
-    assert own_writes.key == bytes(32)
+    assert own_writes.key == stored_key
     assert seals
     assert all(seal.is_intact and own_writes.find_first_text_with_seal(seal.mac) for seal in seals)
 

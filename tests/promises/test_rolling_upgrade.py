@@ -76,7 +76,7 @@ class Group:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("commit", "version"), [("72cb5ce3", 7), ("259d1766", 9), ("84d507c3", 10)])
+@pytest.mark.parametrize(("commit", "version"), [("72cb5ce3", 7), ("259d1766", 9), ("84d507c3", 10), ("ad2be073", 11)])
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
     tmp_path: Path, commit: str, version: int
 ) -> None:
