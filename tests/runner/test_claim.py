@@ -87,7 +87,7 @@ async def test_attempt_reports_all_that_the_bot_its_runner_or_its_agent_has_coun
     assert [(request.seconds, request.dollars) for request in harness.requests] == [used, used]
 
 
-@pytest.mark.parametrize(("of_mend", "dollars"), [(None, 6.5), (1, 3.5)])
+@pytest.mark.parametrize(("of_mend", "dollars"), [(None, 5), (1, 3.5)])
 async def test_restarted_runner_finds_what_the_agent_its_trial_and_its_mend_have_used(harness, of_mend, dollars):
     claim = harness.claim(seconds_left=60, dollars_left=4)
     run_agent(claim, 7, 2)
@@ -104,6 +104,22 @@ async def test_restarted_runner_finds_what_the_agent_its_trial_and_its_mend_have
 
     assert (mend.minutes, resumed.seconds_used, resumed.dollars_spent) == (1, 11, dollars)
     assert killed_while_mending.dollars_spent == dollars
+
+
+@pytest.mark.parametrize(("first", "mend_seconds", "dollars"), [(1, 5, 2), (1, 25, 4), (1, 500, 5), (0, 5, 4)])
+async def test_mend_without_a_cost_is_estimated_from_the_first_run_up_to_its_allowance(
+    harness, first, mend_seconds, dollars
+):
+    claim = harness.claim(dollars_left=4)
+    run_agent(claim, 10, first)
+    mend = claim.begin_mending(LaunchJob(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    claim.progress.most_dollars = mend.dollars
+    run_agent(claim, mend_seconds, None)
+
+    claim.end_mending()
+
+    assert claim.dollars_spent == dollars
+    assert f"assumes ${dollars - first:.2f}" in harness.events[-1].detail
 
 
 @pytest.mark.parametrize(

@@ -27,7 +27,7 @@ def count_runs(agent, *runs):
     """Return ``agent`` after ``runs``. Each has its seconds, and the dollars that it reports."""
     for seconds, dollars in runs:
         with agent._count_run(agent._allot_next_run(LAUNCH_JOB)) as progress:
-            progress.seconds = seconds
+            progress.seconds = progress.alive = seconds
             progress.dollars = dollars
     return agent
 
@@ -51,13 +51,17 @@ def script_bot(requests, *answers):
         (16, [], (10, 12), 0),
         (16, [(60, 3), (120, 5)], (7, 6), 8),
         (16, [(60, None)], (9, 3), None),
-        (16, [(60, 8), (60, None)], (8, 1.5), None),
+        (16, [(60, 8), (60, None)], (8, 1.5), 14),
+        (16, [(60, 1), (30, None)], (8.5, 10.5), 2),
+        (16, [(60, 1), (150, None)], (6.5, 9), 4),
+        (16, [(60, 0), (60, None)], (8, 3), None),
+        (16, [(60, None), (60, 1)], (8, 2.25), None),
         (16, [(60, 16)], None, 16),
         (16, [(600, 1)], None, 1),
         (None, [(60, 8), (60, None)], (8, None), 8),
     ],
 )
-def test_next_run_gets_what_is_left_and_an_unknown_cost_counts_as_its_allowance(
+def test_next_run_gets_what_is_left_and_an_unknown_cost_is_estimated_only_from_earlier_reports(
     most_dollars, runs, next_allowance, charged
 ):
     agent = count_runs(ReadingAgent(None, 600, most_dollars), *runs)
@@ -66,6 +70,12 @@ def test_next_run_gets_what_is_left_and_an_unknown_cost_counts_as_its_allowance(
 
     assert (job and (job.minutes, job.dollars)) == next_allowance
     assert agent.dollars_to_charge == charged
+
+
+def test_runner_that_is_lost_during_a_correction_has_told_the_bot_what_the_first_run_has_cost():
+    agent = count_runs(ReadingAgent(None, 600, 16), (60, 1))
+    with agent._count_run(agent._allot_next_run(LAUNCH_JOB)):
+        assert agent.dollars_to_charge == 2
 
 
 async def test_run_without_an_answer_does_not_pass_an_earlier_answer_off_as_its_own(tmp_path):

@@ -32,6 +32,7 @@ class AcpSession:
     """
 
     def __init__(self, write: Callable[[bytes], None]) -> None:
+        self.has_sent_prompt = False
         self._write = write
         self._incoming_messages = asyncio.Queue[dict[str, Any] | None]()
 
@@ -58,6 +59,7 @@ class AcpSession:
                 return "crashed", f"it speaks ACP {version}, and ecos {acp.PROTOCOL_VERSION}"
             created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_mcp_servers(job)])
             session = created.session_id
+            self.has_sent_prompt = True
             turn = asyncio.create_task(agent.prompt(session, [schema.TextContentBlock(text=prompt)]))
             answer = await self._wait_for_turn(session, turn)
             return _KINDS_BY_STOP_REASON.get(answer.stop_reason, "crashed"), f"turn ended: {answer.stop_reason}"

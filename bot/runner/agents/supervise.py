@@ -369,6 +369,8 @@ class _SupervisedProgram:
             await self.process.stop()
         self._reader.poll_report_file()
         self._progress.dollars = self._reader.dollars
+        if self.session and not self.session.has_sent_prompt:  # It has had nothing to ask its model.
+            self._progress.dollars = self._reader.dollars or 0
         self._log_texts([self._reader.flush_partial_line() or None])
         if not self.is_cleanup and (self._was_stopped or self.session or self.process.returncode):
             await _run_cleanup_command(self._job)

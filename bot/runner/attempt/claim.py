@@ -13,6 +13,7 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.operations import BEAT, END
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
+from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.attempt.transcript import TranscriptSender
 from bot.runner.folder import SavedAttempt, Stage
@@ -278,20 +279,22 @@ class AttemptClaim:
         return replace(job, minutes=minutes, dollars=self._dollars_left)
 
     def end_mending(self) -> None:
-        """Charge a mend that reported no cost all that it was allowed to spend.
+        """Charge an estimate for a mend that reported no cost.
 
         The bot cannot do that, since it takes the cost of the first run for that of the attempt.
         """
-        allowance = self.progress.most_dollars
-        if self._has_agent_started and self.progress.dollars is None and allowance:
-            self.progress.dollars = allowance
-            detail = f"The mend of {self.job.item} reported no cost, so ecos assumes ${allowance:.2f}"
+        if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_mend()):
+            self.progress.dollars = estimate
+            detail = f"The mend of {self.job.item} reported no cost, so ecos assumes ${estimate:.2f}"
             self.report_event(RunnerEvent(event="notice", detail=detail))
         self.begin_stage("judge", "testing")
+
+    def _estimate_cost_of_mend(self) -> float:
+        return estimate_cost(self.progress, self._seconds_before, self._dollars_before or 0)
 
     def _save_progress(self) -> None:
         dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
         if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
-            dollars = (self._dollars_before or 0) + self.progress.most_dollars
+            dollars = (self._dollars_before or 0) + self._estimate_cost_of_mend()
         saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)
         self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

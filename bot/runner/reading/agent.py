@@ -3,10 +3,12 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from itertools import takewhile
 
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.blame.trial import does_trial_fail_alike
 from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
@@ -24,8 +26,6 @@ class ReadingAgent:
         self._most_seconds = most_seconds
         self._most_dollars = most_dollars
         self._runs: list[supervise.ProgramProgress] = []
-        self._dollars_assumed = 0.0
-        """What the runs that reported no cost were allowed to spend."""
 
     @property
     def seconds_used(self) -> float:
@@ -38,23 +38,31 @@ class ReadingAgent:
     @property
     def dollars_to_charge(self) -> float | None:
         """The cost to tell the bot, or None if it must assume the whole allowance."""
-        is_known = all(run.dollars is not None for run in self._runs)
-        return self._dollars_reported if is_known or self._most_dollars is None else None
+        earlier_runs = [*takewhile(lambda run: run.dollars is not None, self._runs)]
+        is_unknown = len(earlier_runs) < len(self._runs) and not any(run.dollars for run in earlier_runs)
+        return None if is_unknown and self._most_dollars is not None else self._sum_dollars()
 
     @property
     def last_line(self) -> str:
         return self._runs[-1].line if self._runs else ""
 
-    @property
-    def _dollars_reported(self) -> float:
-        return sum(run.dollars or 0 for run in self._runs)
+    def _sum_dollars(self) -> float:
+        """Return the cost of all runs, with an estimate for each one that has reported none."""
+        reported_seconds = reported_dollars = estimated_dollars = 0.0
+        for run in self._runs:
+            if run.dollars is None:
+                estimated_dollars += estimate_cost(run, reported_seconds, reported_dollars)
+            else:
+                reported_seconds += run.alive
+                reported_dollars += run.dollars
+        return reported_dollars + estimated_dollars
 
     def _allot_next_run(self, launch_job: launch.LaunchJob) -> launch.LaunchJob | None:
         """Return the job with the time and money for one more run, or None if either is used up."""
         minutes = self.seconds_left / 60
         dollars = self._most_dollars
         if dollars is not None:
-            dollars -= self._dollars_reported + self._dollars_assumed
+            dollars -= self._sum_dollars()
             dollars *= DOLLAR_SHARE_PER_RUN
         if minutes <= 0 or (dollars is not None and dollars <= 0):
             return None
@@ -63,15 +71,13 @@ class ReadingAgent:
     @contextmanager
     def _count_run(self, job: launch.LaunchJob) -> Iterator[supervise.ProgramProgress]:
         """Yield the progress of a new run of the agent, which counts against the allowance."""
-        progress = supervise.ProgramProgress()
+        progress = supervise.ProgramProgress(most_dollars=job.dollars)
         self._runs.append(progress)
         try:
             yield progress
         except launch.CannotStart:
             progress.dollars = 0
             raise
-        if progress.dollars is None:
-            self._dollars_assumed += job.dollars or 0
 
     async def ask(
         self, launch_job: launch.LaunchJob, order: ReadingOrder, answer_name: str = ANSWER_FILE
@@ -90,8 +96,8 @@ class ReadingAgent:
             return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
         if ending.kind == "looped":  # It has reached its model, so a trivial task would show nothing.
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
-        is_charged_allowance = progress.dollars is None and job.dollars is not None
-        if is_charged_allowance and await self._does_trial_fail_alike(job, ending):
+        is_cost_assumed = progress.dollars is None and job.dollars is not None
+        if is_cost_assumed and await self._does_trial_fail_alike(job, ending):
             progress.dollars = 0  # It did not reach its model.
             detail = f"{ending.detail}, and does no better on a trivial task"
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=detail)

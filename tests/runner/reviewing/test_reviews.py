@@ -92,11 +92,11 @@ async def test_author_gets_no_round_once_the_review_has_used_up_the_money(work):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("trial", "dollars"), [("touch done", 2.25), ("exit 3", 0.5)])
-async def test_mend_without_a_cost_is_charged_its_allowance_unless_no_model_answers(work, trial, dollars):
+@pytest.mark.parametrize(("trial", "least", "most"), [("touch done", 1, 2), ("exit 3", 0.5, 0.5)])
+async def test_mend_without_a_cost_is_charged_like_the_first_run_unless_no_model_answers(work, trial, least, most):
     work.script([STUB, "exit 3", trial], [HONEST])
     await work.publish(dollars=2)
-    assert (await work.fetch_run()).dollars == dollars
+    assert least <= (await work.fetch_run()).dollars <= most
 
 
 @pytest.mark.long
