@@ -120,8 +120,6 @@ class AgentRunner:
 
         If the bot refuses the runner, this raises UserMistake or Misconfigured once all agents have ended.
         """
-        if self._work_request.limits.dollars or self._work_request.limits.daily_dollars:
-            self._warn_of_dollar_limit(self._parts.profile)
         self._set_slot_count(self._wanted_slots)
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
@@ -281,7 +279,7 @@ class AgentRunner:
         parts = self._fallbacks.get_parts(self._parts, job.fallback)
         profile = parts.profile
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
-            self._warn_of_dollar_limit(profile)
+            self._warn_of_dollar_limit(profile, job.seconds_left)
         self._warn_of_missing_tests(job.repository)
         if job.taken_over:
             self._report_notice(f"{profile.name} continues the work of {job.taken_over[0]} on {job.item}")
@@ -374,9 +372,9 @@ class AgentRunner:
     def _report_connection_change(self, outage: Outage | None) -> None:
         self._report_notice(f"{outage}. Trying again." if outage else "ecos answers again.")
 
-    def _warn_of_dollar_limit(self, profile: AgentLaunchProfile) -> None:
+    def _warn_of_dollar_limit(self, profile: AgentLaunchProfile, seconds_left: float | None) -> None:
         """Warn once that a limit in dollars cannot stop this profile's agent, if that is so."""
-        if (warning := build_dollar_limit_warning(profile)) and warning not in self._dollar_warnings:
+        if (warning := build_dollar_limit_warning(profile, seconds_left)) and warning not in self._dollar_warnings:
             self._report_notice(warning)
             self._dollar_warnings.add(warning)
 
