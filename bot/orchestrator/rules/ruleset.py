@@ -28,7 +28,7 @@ from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import ItemState
 
-RULES_VERSION = 11
+RULES_VERSION = 12
 """The version of the rules. Raise it whenever the same situation would be decided differently.
 
 A replay compares only decisions of its own version.

@@ -6,7 +6,8 @@ from bot.features.runs import arguments as runs
 from bot.features.runs.plan_review.report import describe_plan_review
 from bot.features.runs.released.arguments import ReportPlanReview, TakePlanReview
 from bot.lab.sandbox import acts
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import CommitProof, ModelReview, ReviewFinding
 from bot.vocabulary import Language
 from tests.features.awareness.needs_harness import view
 from tests.features.runs.joint_harness import JointHarness
@@ -34,6 +35,17 @@ class PlanHarness(JointHarness):
     def do_plan(self):
         self.add_dropped_issue()
         return self.do_issue()
+
+    def push_reviewed_work(self, review=ModelReview(PROFILE)):
+        """Do the next attempt, and report the commit that GitHub has, with its ``review``."""
+        job = self.job()
+        pull = self.join(job, reports=False)
+        self.settle()
+        commit = self.state.head_commits[self.get_item_id(pull)]
+        work = runs.PushedWork(branch=job.joint.branch, commit=commit, proof=CommitProof(review=review))
+        self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=int(pull.partition("#")[2]), delivered=work)
+        self.settle()
+        return pull
 
     def ask_for_review(self, **fields):
         name = next(self.names)

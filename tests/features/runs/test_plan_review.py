@@ -1,14 +1,21 @@
 """When the bot gives out the review of a whole plan, what the reviewer gets, and how the result is described."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.cli.plans.review import show_review
 from bot.features.runs import arguments as runs
+from bot.features.runs.released.arguments import ReportPlanReview
+from bot.features.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
+from bot.orchestrator.jobs.job import JobView
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFailure
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.vocabulary import Language
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor
@@ -18,6 +25,7 @@ from tests.features.runs.joint_harness import API
 from tests.features.runs.plan_review_harness import FINDING, PlanHarness
 from tests.features.runs.review_harness import get_profile_row
 from tests.features.runs.run_harness import PROFILE
+from tests.replica.harness import parse_issue_name
 
 
 def test_complete_run_is_reviewed_once_also_across_restarts():
@@ -67,6 +75,93 @@ def test_each_push_outdates_the_review_but_there_are_at_most_three():
         assert harness.describe().words.startswith("Outdated")
 
     assert harness.take() is None
+
+
+@pytest.mark.parametrize(
+    ("change", "is_due"),
+    [
+        ("repair", False),
+        ("repair after findings", True),
+        ("unreviewed repair", True),
+        ("repair after a push", True),
+        ("repair after another issue", True),
+    ],
+)
+def test_reviewed_repair_brings_no_second_review_of_a_plan_without_findings(change, is_due):
+    harness = PlanHarness()
+    harness.add_dropped_issue()
+    pull = harness.push_reviewed_work()
+    assert harness.take()
+    harness.report(ModelReview(PROFILE, findings=(FINDING,) if "findings" in change else ()))
+    if "push" in change:
+        harness.act_and_settle(acts.Push, "anna", pull, {"more.py": "pass"})
+    if "another issue" in change:
+        harness.add(API)
+        harness.settle()
+        harness.push_reviewed_work()
+    harness.comment_and_settle("anna", pull, "/ecos repair")
+
+    harness.push_reviewed_work(ModelReview(PROFILE, ReviewFailure.FAILED if "unreviewed" in change else None))
+
+    assert harness.describe().is_outdated
+    assert harness.describe().words.startswith("Outdated" if is_due else "Before the latest repairs")
+    assert harness.describe(Language.FRENCH).words.startswith("Périmé" if is_due else "Avant les dernières")
+    assert bool(harness.take()) == is_due
+
+
+def set_status(harness, pull, state):
+    ref = parse_issue_name(pull)
+    harness.act(acts.SetStatus("anna", ref.repo, "ci", state, ref.number))
+    harness.settle()
+
+
+def request_waiting_merge(harness, pull):
+    """Ask for a merge that waits, since a check still runs."""
+    set_status(harness, pull, "pending")
+    harness.comment_and_settle("anna", pull, "/ecos merge")
+    assert is_awaiting_merge(harness.get_item_id(pull), harness.state), harness.list_reply_texts(pull)[-1]
+
+
+def test_review_is_not_even_announced_during_a_merge_and_begins_once_that_is_cancelled():
+    harness = PlanHarness(policy=MERGE_ENABLED_POLICY, store=build_store())
+    pull = harness.do_plan()
+    harness.settle()
+    request_waiting_merge(harness, pull)
+    readings = BRANCH_READINGS.of(harness.state).set(harness.get_item_id(pull), BranchReading())
+    unread = replace(harness.state, tables=harness.state.tables.set(BRANCH_READINGS.name, readings))
+
+    assert not [*PlanReviewJobs(None, None).list_jobs(JobView(unread, lambda _: None, harness.now))]
+    assert (harness.take(), harness.describe()) == (None, None)
+    harness.comment_and_settle("anna", pull, "/ecos merge --cancel")
+    assert harness.take()
+
+
+def test_review_waits_for_the_repair_after_a_merge_has_stopped():
+    harness = PlanHarness(policy=MERGE_ENABLED_POLICY, store=build_store())
+    pull = harness.do_plan()
+    harness.settle()
+    request_waiting_merge(harness, pull)
+    set_status(harness, pull, "failure")
+    harness.wait(5 * MINUTE)
+    assert not is_awaiting_merge(harness.get_item_id(pull), harness.state)
+
+    assert harness.take() is None
+    harness.push_reviewed_work()
+    assert harness.take()
+
+
+@pytest.mark.parametrize("seconds", [0, 5])
+def test_merge_request_stops_a_review_only_if_its_agent_has_not_begun(seconds):
+    harness = PlanHarness(policy=MERGE_ENABLED_POLICY, store=build_store())
+    pull = harness.do_plan()
+    harness.settle()
+    set_status(harness, pull, "pending")
+    assert harness.take()
+    ref = parse_issue_name(pull)
+    harness.act(acts.Comment("anna", ref.repo, ref.number, "/ecos merge"))
+    harness.wait(10_000)
+
+    assert harness.ask(ReportPlanReview(PROFILE, harness.review_name, seconds, 0, None)) == bool(seconds)
 
 
 @pytest.mark.long

@@ -1,16 +1,21 @@
 """Says whether a joint run is complete, and at which commits. Pure."""
 
+from collections.abc import Iterator
+
 from bot.features.runs.limits import has_running_attempt
 from bot.features.runs.turn import TurnCause
 from bot.features.runs.turns.pulls import find_pull_cause
-from bot.features.runs.verdicts.stored import read_pull_proofs
+from bot.features.runs.verdicts.stored import list_judged_commits, read_pull_proofs
+from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, get_branch_reading
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_run_members
-from bot.state.feature_tables.plan_reviews import PlanReview, PullHeads
+from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
+from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage, PullHeads
 from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.removed_work import list_removed_issues
+from bot.state.feature_tables.repairs import is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState
@@ -67,20 +72,55 @@ def is_about_to_change(pull: IssueId, work: WorkModel, *, waits_for_checks: bool
     return cause in _CAUSES_OF_CHANGE or (waits_for_checks and cause is TurnCause.CHECKS_PENDING)
 
 
+def is_repair_due(pull: IssueId, state: State) -> bool:
+    """Return whether an agent is to repair ``pull``. Its turn does not show that after a merge that has stopped."""
+    return bool(list_repair_causes(pull, state)) and not is_repair_given_up(pull, state)
+
+
 def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> bool:
     """Return whether work was pushed or rejected since ``review`` began. Clean merges and moved pins do not count."""
+    return next(_find_changed_pulls(plan, review, state, get_text), None) is not None
+
+
+def stands_despite_repairs(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> bool:
+    """Return whether the outdated ``review`` has found nothing, and only repairs with their own reviews followed."""
+    if review.stage is not PlanReviewStage.DONE or review.findings:
+        return False
+    runs = filter(None, map(AGENT_RUNS.of(state).get, list_run_members(plan, state)))
+    later_attempts = (attempt for run in runs for attempt in run.attempts if (attempt.ended or 0) > review.ended)
+    if any(attempt.ending is AgentAttemptEnding.PULL_REQUEST and not attempt.repairs for attempt in later_attempts):
+        return False
+    return all(
+        pull in dict(review.heads) and _ends_with_reviewed_repairs(pull, state, get_text)
+        for pull in _find_changed_pulls(plan, review, state, get_text)
+    )
+
+
+def _find_changed_pulls(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> Iterator[IssueId]:
+    """Yield the pull requests that are new or rejected since ``review`` began, or that have other work now."""
     reviewed = dict(review.heads)
-    if any(has_state(pull, ItemState.CLOSED, state) for pull in reviewed):
-        return True
-    for pull in {*reviewed, *dict(list_open_heads(plan, state))}:
+    for pull in sorted({*reviewed, *dict(list_open_heads(plan, state))}):
         reading = BRANCH_READINGS.of(state).get(pull)
         has_unread_push = reading is not None and not (reading.head or reading.is_final)
-        if pull not in reviewed or has_unread_push:
-            return True
+        if pull not in reviewed or has_unread_push or has_state(pull, ItemState.CLOSED, state):
+            yield pull
+            continue
         head = state.head_commits.get(pull, reviewed[pull])
         if reviewed[pull] not in _list_heads_with_same_work(pull, head, state, get_text):
-            return True
-    return False
+            yield pull
+
+
+def _ends_with_reviewed_repairs(pull: IssueId, state: State, get_text: TextLookup) -> bool:
+    """Return whether the newest work in ``pull`` is a repair, all repairs were reviewed, and only agents changed it."""
+    if has_state(pull, ItemState.CLOSED, state) or list_removed_issues(pull, state):
+        return False
+    members = list_pull_members(pull, state)
+    commits = [row for issue in members for row in list_judged_commits(issue, pull, state, get_text)]
+    repairs = [row for row in commits if row.is_repair and not (row.proof and row.proof.merged_onto)]
+    if any(row.precedes_foreign_commit or row.review is None or row.review.failure for row in repairs):
+        return False
+    heads = _list_heads_with_same_work(pull, state.head_commits.get(pull, ""), state, get_text)
+    return any(row.commit in heads for row in repairs)
 
 
 def _list_heads_with_same_work(pull: IssueId, head: str, state: State, get_text: TextLookup) -> list[str]:

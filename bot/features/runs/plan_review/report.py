@@ -3,7 +3,7 @@
 import json
 from typing import Literal
 
-from bot.features.runs.plan_review.completion import is_outdated
+from bot.features.runs.plan_review.completion import is_outdated, stands_despite_repairs
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.plain import from_plain
@@ -62,6 +62,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
         stage=review.stage.value,
         count=len(findings),
         outdated=has_changed,
+        only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
         left_out=", ".join(left_out),
         in_thread=audience.where is not None,
     )

@@ -24,6 +24,7 @@ from bot.state.feature_tables.attempts import (
     find_job_booking,
     list_job_bookings,
 )
+from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -68,6 +69,13 @@ def may_review_follow(earlier: PlanReview | None, heads: PullHeads, now: Instant
     return is_due and count_begun_reviews(earlier, heads) < MAX_REVIEWS_PER_RUN
 
 
+def is_merge_requested(plan: IssueId, heads: PullHeads, state: State) -> bool:
+    """Return whether ecos is to merge the plan or one of its open pull requests, however long that has to wait."""
+    request = MERGE_REQUESTS.of(state).get(plan)
+    merges = filter(None, (find_merge_request(pull, state) for pull, _ in heads))
+    return bool(request and request.waiting_pulls) or any(not pinned.has_stopped for _, pinned in merges)
+
+
 def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fact, ...]:
     """Return the facts that begin the review or say why it waits. There are none if that is no news."""
     earlier = PLAN_REVIEWS.of(state).get(call.item)
@@ -75,6 +83,8 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     budget = build_budget(review.profile, state, now, call.declared)
     is_reviewing = any(job.reviewed_plan for job in budget.account.jobs)
     if call.item not in state.items or is_reviewing or not may_review_follow(earlier, review.heads, now):
+        return ()
+    if is_merge_requested(call.item, review.heads, state):
         return ()
     begun_count = count_begun_reviews(earlier, review.heads)
     is_paused = budget.pause is not None and budget.pause.only is None

@@ -6,6 +6,7 @@ from bot.features.runs.jobs.booking import JobUseCalled, decide_job_call
 from bot.features.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.runs.plan_review.rules import MAX_REVIEWS_PER_RUN, RETRY_DELAY, decide_plan_review, may_review_follow
 from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.attempts import (
     JobBooking,
     ProfilePause,
@@ -15,12 +16,14 @@ from bot.state.feature_tables.attempts import (
     find_job_booking,
     get_profile_account,
 )
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.plan_reviews import PlanReviewStage as Stage
 from bot.vocabulary import IssueId
 from tests.features.runs.booking_harness import PROFILE, build_account_row
 from tests.state.harness import API, ISSUE, NOW, OTHER_ISSUE, PULL, apply_facts, build_situation, build_state
 
+OTHER_PULL = IssueId(API, 8)
 HEADS = ((PULL, "new"),)
 OLD_HEADS = ((PULL, "old"),)
 REVIEW = PlanReview("judge", Stage.RUNNING, HEADS, (API,), name="lease")
@@ -56,7 +59,7 @@ def build_judge_row(limits=None, **fields):
         ({"number": MAX_REVIEWS_PER_RUN - 1}, True),
         ({"number": MAX_REVIEWS_PER_RUN}, False),
         ({"number": MAX_REVIEWS_PER_RUN, "heads": HEADS, "stage": Stage.FAILED}, False),
-        ({"number": MAX_REVIEWS_PER_RUN, "heads": ((IssueId(API, 8), "old"),)}, True),
+        ({"number": MAX_REVIEWS_PER_RUN, "heads": ((OTHER_PULL, "old"),)}, True),
     ],
 )
 def test_same_pull_requests_are_reviewed_again_only_after_a_change_or_a_failure_and_not_often(earlier, may_follow):
@@ -86,6 +89,28 @@ def test_review_is_booked_only_if_it_is_due_and_its_reviewer_may_work(rows, call
     review = PLAN_REVIEWS.of(state).get(call.item)
     assert (review and review.stage) is stage
     assert bool(find_job_booking("lease", state)) == (stage is Stage.RUNNING)
+
+
+@pytest.mark.parametrize(
+    ("item", "stages", "begins"),
+    [
+        (ISSUE, {PULL: MergeStage.WAITING}, False),
+        (PULL, {PULL: MergeStage.WAITING}, False),
+        (ISSUE, {OTHER_PULL: MergeStage.MERGED, PULL: MergeStage.WAITING}, False),
+        (ISSUE, {OTHER_PULL: MergeStage.WAITING}, False),
+        (ISSUE, {PULL: MergeStage.MERGED}, False),  # GitHub has yet to tell of it.
+        (ISSUE, {PULL: MergeStage.CANCELLED}, True),
+        (ISSUE, {OTHER_PULL: MergeStage.MERGED, PULL: MergeStage.CONFLICT}, True),
+        (ISSUE, {OTHER_PULL: MergeStage.MERGED}, True),
+        (OTHER_PULL, {OTHER_PULL: MergeStage.WAITING}, True),
+    ],
+)
+def test_no_review_begins_while_a_merge_is_requested(item, stages, begins):
+    pulls = tuple(PinnedPull(pull, "new", "main", stage) for pull, stage in stages.items())
+
+    state = decide([(MERGE_REQUESTS, item, MergeRequest(DASHBOARD_OPERATOR, NOW, pulls))], START)
+
+    assert bool(find_job_booking("lease", state)) == (ISSUE in PLAN_REVIEWS.of(state)) == begins
 
 
 def test_review_is_counted_and_booked_on_its_reviewer_with_the_limits_of_its_file():

@@ -110,14 +110,19 @@ class PlanReviewJobs(JobKind[ModelReview]):
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
         state = caller.state
-        if find_job_booking(lease.token, state) is None:
+        booking = find_job_booking(lease.token, state)
+        heads = completion.list_open_heads(lease.item, state)
+        if booking is None or not heads or not has_state(lease.item, ItemState.OPEN, state):
             return False
-        return has_state(lease.item, ItemState.OPEN, state) and bool(completion.list_open_heads(lease.item, state))
+        # An agent that has begun is paid for, and may finish while the merge waits.
+        return bool(booking.use.time) or not rules.is_merge_requested(lease.item, heads, state)
 
 
 def _find_readiness(plan: IssueId, heads: PullHeads, view: JobView) -> Readiness | None:
     """Return whether the review of ``heads`` can begin, or None if none is due."""
     state = view.state
+    if rules.is_merge_requested(plan, heads, state):
+        return None
     is_unread = any(not head or is_head_unread(pull, head, state) for pull, head in heads)
     if not (is_unread or _lacks_review(plan, heads, view)):
         return None
@@ -130,6 +135,8 @@ def _find_readiness(plan: IssueId, heads: PullHeads, view: JobView) -> Readiness
         return Readiness.COMING
     if any(completion.is_about_to_change(pull, work, waits_for_checks=False) for pull, _ in heads):
         return None
+    if any(completion.is_repair_due(pull, state) for pull, _ in heads):
+        return None
     awaits_checks = any(completion.is_about_to_change(pull, work, waits_for_checks=True) for pull, _ in heads)
     return Readiness.BETTER_LATER if awaits_checks else Readiness.READY
 
@@ -140,7 +147,9 @@ def _lacks_review(plan: IssueId, heads: PullHeads, view: JobView) -> bool:
         return False
     if earlier is None or not earlier.number or rules.is_retry_due(earlier, view.now):
         return True
-    return completion.is_outdated(plan, earlier, view.state, view.get_stored_text)
+    if not completion.is_outdated(plan, earlier, view.state, view.get_stored_text):
+        return False
+    return not completion.stands_despite_repairs(plan, earlier, view.state, view.get_stored_text)
 
 
 def _was_reviewer_asked(heads: PullHeads, view: JobView) -> bool:
