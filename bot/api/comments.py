@@ -1,16 +1,16 @@
 """Fetches the comments of an item that are worth reading for an agent or a model."""
 
-import re
 from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
+from bot.api.remarks import has_words_for_thread, strip_remarks_for_others
 from bot.commands.parser import parse_commands
 from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment, Review
 from bot.github.feedback import LineComment
-from bot.github.objects import NOBODY, Comment, GitHubAccount, to_actor, to_instant
+from bot.github.objects import NOBODY, Comment, to_actor, to_instant
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import find_marker
@@ -18,18 +18,12 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.text.hidden_text import strip_hidden_text
 from bot.vocabulary import CommentId, InstallationId, Instant, IssueId
 
 Send = Callable[[Call], Awaitable[Outcome]]
 
 MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
-_REPAIR_WITH_INSTRUCTIONS = re.compile(r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE)
-"""Matches a repair command that is followed by more than the name of an item."""
-_REPAIR_OPENING = re.compile(
-    r"/ecos\s+repair[:,.!]*\s+(?:\S*(?:#|/pull/|/issues/)(?P<number>\d+)[:,.!]*\s+)?", re.IGNORECASE
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +39,9 @@ class ListedComment:
     """The bot that edited the comment last, if any. The log lacks the edits before the import, and the newest ones."""
 
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
-        return await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
+        """Return the comment's text with its origin, and without the remarks for other items."""
+        passage = await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
+        return replace(passage, source=strip_remarks_for_others(self.body, self.item, passages.state))
 
     async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
         """Return the comment's text if only people with rights wrote it, and else None.
@@ -70,16 +66,13 @@ class CommentThread:
     """Which comments are missing, or why. It is None if the thread is complete."""
 
 
-def is_worth_reading(state: State, author: GitHubAccount | None, body: str | None) -> bool:
-    """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
-    words = (body or "").strip()
-    if state.app and to_actor(author).id == state.app.user:
-        return False
-    return bool(words) and not _is_mere_command(words)
+def is_worth_reading(comment: Comment | Review, thread: IssueId, state: State) -> bool:
+    """Tell whether the agents of ``thread`` should read a text: not what ecos wrote, nor a mere command."""
+    return not is_by_ecos(comment, state) and has_words_for_thread(comment.body or "", thread, state)
 
 
-def _is_mere_command(text: str) -> bool:
-    return text.startswith("/ecos ") and "\n" not in text and not _REPAIR_WITH_INSTRUCTIONS.match(text)
+def is_by_ecos(comment: Comment | Review, state: State) -> bool:
+    return state.app is not None and to_actor(comment.user).id == state.app.user
 
 
 def is_by_person(text: str) -> bool:
@@ -91,38 +84,12 @@ def has_command(text: str, state: State) -> bool:
     return bool(state.app and parse_commands(text, get_thread_grammar(state, state.app, None)))
 
 
-def has_words_of_person(text: str, state: State, repaired: IssueId | None) -> bool:
+def has_words_of_person(text: str, thread: IssueId, state: State, *, counts_remarks: bool) -> bool:
     """Return whether a person says something in ``text`` besides commands.
 
-    In the thread ``repaired``, the words after a command to repair it count too, since ecos may have refused that.
+    With ``counts_remarks``, a remark for the item of ``thread`` counts too, since ecos may have refused it.
     """
-    if not is_by_person(text):
-        return False
-    lines = [line for line in strip_hidden_text(text).splitlines() if line.strip()]
-    if not has_command(text, state):
-        return bool(lines)
-    return any(not has_command(line, state) or (repaired and _instructs_repair(line, repaired)) for line in lines)
-
-
-def _instructs_repair(line: str, item: IssueId) -> bool:
-    opening = _REPAIR_WITH_INSTRUCTIONS.match(line.strip()) and _REPAIR_OPENING.match(line.strip())
-    return bool(opening and opening["number"] in (None, str(item.number)))
-
-
-def has_words_for_whole_plan(text: str) -> bool:
-    """Return whether a comment on a plan has more than mere commands, and remarks for items that they name."""
-    lines = (line.strip() for line in text.splitlines())
-    return any(line and not _is_mere_command(line) and not _is_remark_for_named_item(line) for line in lines)
-
-
-def _is_remark_for_named_item(line: str) -> bool:
-    opening = _REPAIR_OPENING.match(line)
-    return bool(opening and opening["number"])
-
-
-def strip_repair_command(text: str) -> str:
-    opening = _REPAIR_OPENING.match(text)
-    return text[opening.end() :] if opening else text
+    return is_by_person(text) and has_words_for_thread(text, thread, state, counts_remarks=counts_remarks)
 
 
 def get_comment_id(text: Comment | Review) -> CommentId:
@@ -134,14 +101,14 @@ def get_comment_id(text: Comment | Review) -> CommentId:
 
 
 async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread:
-    """Fetch the comments of ``item``, without those of ecos and mere commands."""
+    """Fetch the comments of ``item``, without those of ecos, mere commands, and remarks for other items."""
     home = state.repositories.get(item.repo)
     if home is None or home.installation is None:
         return CommentThread(())
     path = f"{reader.build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
     first = Call(home.installation, "GET", path, (("per_page", "100"),))
     fetched, missing = await _fetch_pages(first, send)
-    comments = [comment for comment in fetched if is_worth_reading(state, comment.user, comment.body)]
+    comments = [comment for comment in fetched if is_worth_reading(comment, item, state)]
     editors = await _fetch_editors(home.installation, comments, send)
     listed = (
         ListedComment(

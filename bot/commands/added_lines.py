@@ -20,6 +20,20 @@ def find_added_commands(commands: tuple[ParsedLine, ...], source: str, before: s
     )
 
 
+def find_reworded_remarks(commands: tuple[ParsedLine, ...], before: tuple[ParsedLine, ...]) -> tuple[ParsedLine, ...]:
+    """Return those ``commands`` that were there ``before``, and whose remark now has other words."""
+    old_keys = {command.key for command in before}
+    old_remarks = {_identify_remark(command) for command in before}
+    return tuple(
+        command for command in commands if command.key in old_keys and _identify_remark(command) not in old_remarks
+    )
+
+
+def _identify_remark(command: ParsedLine) -> tuple[str, str]:
+    words = command.remark.words if command.remark else None
+    return command.key, _normalize_line(words.words) if words else ""
+
+
 def _normalize_line(line: str) -> str:
     """Return ``line`` case-folded, and without hidden characters and extra white space."""
     return " ".join(strip_hidden_characters(line).casefold().split())

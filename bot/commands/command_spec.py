@@ -9,6 +9,7 @@ from typing import Generic, TypeVar
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
+from bot.commands.remarks import RemarkOpening
 from bot.frozen import dataclass
 from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language, Permission
@@ -72,6 +73,8 @@ class CommandSpec(Generic[AnyCommand]):
     places: frozenset[CommandPlace] = EVERYWHERE
     read: Callable[[ArgumentParser], AnyCommand] | None = None
     """Parses a command that has options of its own, in place of ``build``. Such a command may end in free text."""
+    open_remark: Callable[[AnyCommand], RemarkOpening] | None = None
+    """For a command whose words go on in the lines below it: returns its item and the words in its own line."""
     only_asks: Callable[[AnyCommand], bool] = lambda _: False
     """Returns whether this form of an acting command only answers. Such forms need only read rights."""
     common: bool = False

@@ -20,13 +20,15 @@ from bot.commands.arguments import (
 from bot.commands.catalogue import (
     find_command_spec,
     format_canonical_command,
+    get_command_spec,
     list_command_specs,
     map_spellings_to_names,
 )
 from bot.commands.command import Command, CommandMistake, CommandText, Help
 from bot.commands.command_spec import CommandSpec
+from bot.commands.remarks import Remark, RemarkOpening, find_remarks
 from bot.commands.words import CommandWord, UnclosedQuote, split_argv, split_words, strip_final_punctuation
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.record.message import MistakeKind
 from bot.text.bot_address import (
     find_command_prefix_length,
@@ -64,6 +66,8 @@ class ParsedLine:
     end: int
     key: str
     """The canonical form of the line. Lines with the same key mean the same."""
+    remark: Remark | None = None
+    """The remark that the line begins, with the lines that belong to it."""
 
 
 def parse_commands(source: str | MarkdownDocument, grammar: GrammarSettings) -> tuple[ParsedLine, ...]:
@@ -81,7 +85,25 @@ def parse_commands(source: str | MarkdownDocument, grammar: GrammarSettings) -> 
         _build_mistake_line(document.source, span, _build_mistake(MistakeKind.READ_IN_PART, *span))
         for span in unread_spans
     ]
-    return tuple(parsed)
+    return _add_remarks(parsed, document.source, grammar)
+
+
+def _add_remarks(lines: Sequence[ParsedLine], source: str, grammar: GrammarSettings) -> tuple[ParsedLine, ...]:
+    openings = {(line.start, line.end): opening for line in lines if (opening := _open_remark(line, source, grammar))}
+    remarks = find_remarks(source, [(line.start, line.end) for line in lines], openings)
+    return tuple(replace(line, remark=remarks.get((line.start, line.end))) for line in lines)
+
+
+def _open_remark(line: ParsedLine, source: str, grammar: GrammarSettings) -> RemarkOpening | None:
+    command = line.command
+    if isinstance(command, CommandMistake):
+        # A line that is refused for its form does not run, but its words must not pass for a plain comment.
+        beginning = source[line.start : line.end][:MAX_COMMAND_LINE_LENGTH].partition("\n")[0]
+        command = _parse_command_line(strip_hidden_characters(beginning).strip(), line.start, grammar)
+    if isinstance(command, CommandMistake):
+        return None
+    open_remark = get_command_spec(command).open_remark
+    return open_remark(command) if open_remark else None
 
 
 def parse_terminal_command(argv: Sequence[str], grammar: GrammarSettings) -> Command | CommandMistake:

@@ -260,6 +260,20 @@ def test_comments_from_github_are_shown_and_only_those_with_rights_are_passed_on
     assert get_short_item_name(night.job()) == night.issues[0]
 
 
+def test_comment_that_was_passed_on_to_one_issue_does_not_reach_the_agent_of_another(night):
+    pull = parse_issue_name(night.pulls[API])
+    night.act(acts.Review("anna", pull.repo, pull.number, "Never negative", True, path="a.py", line=2))
+    night.settle()
+    tab = Tab(night)
+    tab.press(pass_on=tab.list_values("pass_on")[0])
+    tab.type(night.issues[1], "Explain")
+    tab.press(SEND)
+    night.settle()
+
+    repairs = {title: [*rows] for title, rows in do_repairs(night)}
+    assert repairs == {"Weigh": ["Never negative"], "Sum": ["Explain"]}
+
+
 def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_theirs():
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}

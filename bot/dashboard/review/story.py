@@ -3,7 +3,7 @@
 import re
 from urllib.parse import quote
 
-from bot.api.comments import strip_repair_command
+from bot.api.remarks import strip_repair_command
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.review.rows import IssueRow, PullRow, find_named_item
@@ -65,7 +65,7 @@ class StoryTeller:
             for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
                 delivery_row.requests = await self._describe_requests([*delivery.triggers], pull)
                 token = _find_repair_token(delivery, issue, self._viewer.audience.state)
-                delivery_row.requests = self._add_comments(delivery_row.requests, token)
+                delivery_row.requests = self._add_comments(delivery_row.requests, pull, token)
             if not may_read_output:
                 _withhold_test_output(issue_row)
 
@@ -141,14 +141,15 @@ class StoryTeller:
         deliveries = (delivery for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()) if delivery.pull == pull)
         return ReplyRow(
             commits_before=sum(_find_repair_token(delivery, issue, state) <= attempt.token for delivery in deliveries),
-            remarks=self._add_comments(await self._describe_requests(remarks, pull), attempt.token),
+            remarks=self._add_comments(await self._describe_requests(remarks, pull), pull, attempt.token),
             by=attempt.profile,
             text=self._read_words(attempt.reply),
         )
 
-    def _add_comments(self, requests: list[RequestRow], token: int) -> list[RequestRow]:
+    def _add_comments(self, requests: list[RequestRow], pull: IssueId, token: int) -> list[RequestRow]:
         """Add the comments that the attempt ``token`` was the first to get. They replace a request without words."""
-        told = {strip_repair_command(request.text or "").strip() for request in requests}
+        state = self._viewer.audience.state
+        told = {strip_repair_command(request.text or "", pull, state).strip() for request in requests}
         comments = [
             RequestRow(
                 reason=RepairReason.ASKED.value,
@@ -160,7 +161,7 @@ class StoryTeller:
                 review_anchor="",
             )
             for comment in self._comments
-            if token in comment.first_read_by and strip_repair_command(comment.text) not in told
+            if token in comment.first_read_by and strip_repair_command(comment.text, comment.thread, state) not in told
         ]
         worded = (row for row in requests if row.text != "" or row.is_withheld or row.reason != RepairReason.ASKED)
         return [*comments, *worded] if comments else requests

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.api.comments import strip_repair_command
+from bot.api.remarks import strip_repair_command
 from bot.features.checks.issue_review import name_item, read_text
 from bot.features.checks.review_data import (
     Conversation,
@@ -81,7 +81,7 @@ def _describe_reply(
         if trigger.reason in REMARK_REASONS
     ]
     remarks += (comment.text for comment in comments if reply.attempt.token in comment.first_read_by)
-    visible = (strip_repair_command(strip_hidden_text(remark).strip()) for remark in remarks)
+    visible = (strip_repair_command(strip_hidden_text(remark).strip(), pull, audience.state) for remark in remarks)
     return UnchangedAnswer(
         item=name_item(reply.issue, audience),
         pull_request=name_item(pull, audience),

@@ -90,6 +90,8 @@ class IncomingText:
     """Whether the text was edited, and none of its commands has been read before."""
     created: Instant | None = None
     """When the first version of the text was written, if its commands count from then."""
+    has_other_author: bool = False
+    """Whether the writer changed somebody else's comment."""
 
     @property
     def written_at(self) -> Instant:
@@ -438,5 +440,6 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
             newer=statement is not None and statement.written_at < comment.updated_at,
             listed=listed,
             created=comment.created_at if listed else None,
+            has_other_author=writer.id != comment.author.id,
         ),
     )

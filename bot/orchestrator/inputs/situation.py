@@ -5,7 +5,7 @@ The leader builds it after gathering, and a replay builds it from the log.
 
 from collections.abc import Mapping
 
-from bot.commands.added_lines import find_added_commands
+from bot.commands.added_lines import find_added_commands, find_reworded_remarks
 from bot.commands.command import CommandMistake
 from bot.commands.parser import ParsedLine
 from bot.frozen import dataclass, field, replace
@@ -311,12 +311,17 @@ def _find_added_commands(
     if new_content is None or old_content is None or incoming.replaced is None:
         return ()
     added_commands = find_added_commands(reading.placed, new_content, old_content)
-    old_keys = {placed.key for placed in parsed_texts.readings[incoming.replaced].placed}
-    return tuple(
+    old_commands = parsed_texts.readings[incoming.replaced].placed
+    old_keys = {placed.key for placed in old_commands}
+    if not incoming.has_other_author:
+        added_commands += find_reworded_remarks(reading.placed, old_commands)
+    commands = tuple(
         placed if placed in added_commands else replace(placed, command=_build_not_added_mistake(placed))
         for placed in reading.placed
         if placed in added_commands or placed.key not in old_keys
     )
+    # An editor answers for a command's own line, and not for the lines around it.
+    return tuple(replace(placed, remark=None) for placed in commands) if incoming.has_other_author else commands
 
 
 def _build_not_added_mistake(placed: ParsedLine) -> CommandMistake:

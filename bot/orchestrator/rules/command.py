@@ -31,6 +31,7 @@ from bot.record.inbound import (
 from bot.record.link import Origin, Provenance
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import CommandsReadLate, LateCommandSkipReason
+from bot.record.text import Span
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Permission, TextId
@@ -212,6 +213,8 @@ def _answer_commands(
     updated_situation = situation
     for placed, digest in zip(commands, digests, strict=True):
         speaker = late_command.apply_earlier_outcome(placed.command, digest, writer)
+        if placed.remark and (words := placed.remark.words) and writer.origin and writer.origin.comment:
+            speaker = replace(speaker, remark=Span(writer.text, words.start, words.end))
         if is_order_dependent(placed.command):
             answered = _check_and_run_command(placed.command, speaker, updated_situation)
             yield answered

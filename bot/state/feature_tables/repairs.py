@@ -71,7 +71,7 @@ class LinePlace:
 
 @dataclass(frozen=True, slots=True)
 class RepairInstruction:
-    """The words that somebody wrote after ``/ecos repair``, if they were written elsewhere than on the pull request."""
+    """The words that somebody wrote after ``/ecos repair``, unless they are on the pull request and for all of it."""
 
     by: ClaimHolder
     words: Span
@@ -102,6 +102,10 @@ class Request:
     """The comment or review, if it is on the pull request, where the agent reads it by itself."""
     thread: IssueId | None = None
     """Where on GitHub it was asked. A reply goes there, or else to the pull request."""
+    comment: CommentId | None = None
+    """The comment in ``thread`` that has the command. Earlier releases did not record it."""
+    command_digest: str = ""
+    """Which command of ``comment`` it is."""
 
     @property
     def flaw(self) -> RepairReason:

@@ -4,7 +4,8 @@ from dataclasses import dataclass
 from functools import partial
 
 from bot.api.caller import Caller
-from bot.api.comments import is_by_person, is_worth_reading
+from bot.api.comments import is_by_ecos, is_by_person, is_worth_reading
+from bot.api.remarks import list_remarks
 from bot.bounded_cache import BoundedCache
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
@@ -17,6 +18,7 @@ from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant
 from bot.state.feature_tables.replies import list_standing_replies
+from bot.state.model import State
 from bot.text.escape import unescape_github_text
 from bot.vocabulary import IssueId, IssueRef
 
@@ -68,12 +70,18 @@ class CommentFetcher:
         newest_first = [
             comment
             for comment in await reader.fetch_unresolved_line_comments()
-            if is_worth_reading(state, comment.user, comment.body) or _find_posted_reply(comment, pull, operator)
+            if _has_words(comment, pull, state) or _find_posted_reply(comment, pull, operator)
         ]
         shown = sorted(newest_first[:MAX_COMMENTS_PER_PULL], key=lambda comment: comment.id)
         rows = [await _describe_comment(comment, pull, ref, operator) for comment in shown]
         is_complete = "line_comments" not in reader.missing and len(shown) == len(newest_first)
         self._cache.put(pull, PullComments(tuple(rows), is_complete, version))
+
+
+def _has_words(comment: LineComment, pull: IssueId, state: State) -> bool:
+    """Return whether somebody says something in ``comment``, to whichever agent."""
+    has_remark = any(remark.words for remark in list_remarks(comment.body or "", pull, state))
+    return is_worth_reading(comment, pull, state) or (has_remark and not is_by_ecos(comment, state))
 
 
 async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, operator: Caller) -> RemarkRow:
@@ -101,7 +109,7 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
 def _find_posted_reply(comment: LineComment, pull: IssueId, operator: Caller) -> tuple[str, str] | None:
     """Return the agent and its words, if ``comment`` is the one in which ecos has quoted its reply."""
     state = operator.state
-    if state.app is None or to_actor(comment.user).id != state.app.user:
+    if not is_by_ecos(comment, state):
         return None
     lines = unescape_github_text(comment.body or "").splitlines()
     quoted = [word for line in lines if line.startswith(">") for word in line[1:].split()]

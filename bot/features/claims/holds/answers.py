@@ -5,6 +5,7 @@ A comment, the dashboard or ``ecos answer`` answers it. Deleting its comment or 
 
 from collections.abc import Iterator
 
+from bot.api.remarks import has_words_for_thread
 from bot.features.claims.facts import LapsesCleared
 from bot.features.claims.hold_facts import (
     AnswerPosted,
@@ -239,6 +240,8 @@ async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -
     if (body := written.comment.body) is None:
         return (), ()
     content = (await fetcher.read_texts(TextRequest((body,), (), build_grammar_settings()))).contents.get(body, "")
+    if not has_words_for_thread(content, written.item.id, request.state):  # A remark for another item is no answer.
+        return (LinesCounted(0),), ()
     return (LinesCounted(sum(bool(line.strip()) for line in content.splitlines())),), ()
 
 

@@ -5,11 +5,13 @@ reviewer's own name.
 """
 
 from collections.abc import Iterator
+from itertools import count
 from typing import ClassVar
 
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_remark_argument
+from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.hold_facts import StopLifted
@@ -31,6 +33,7 @@ from bot.orchestrator.inputs.command_answer import (
     get_speaker_right,
     resolve_command_item,
 )
+from bot.orchestrator.inputs.correction import compute_command_digest
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -70,6 +73,8 @@ from bot.work.wishes import takes_wishes
 TEXTS = MessageTemplates(__file__)
 MAX_WISHES_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
+ASKED_KEY_PREFIX = "asked:"
+"""Begins the key of a request that this command has made."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +83,7 @@ class Repair(Command):
 
     target: ItemMention | None = None
     wish: CommandText | None = None
-    """The instructions for the agent, if any."""
+    """The instructions for the agent in the command's own line, if any."""
 
 
 @kind("wish-typed")
@@ -133,6 +138,7 @@ COMMAND_SPEC = CommandSpec(
     slots=(ArgumentSlot.TARGET,),
     build=lambda _: Repair(),
     read=_parse_repair_arguments,
+    open_remark=lambda command: (command.target, command.wish),
     words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
     usage="/ecos repair [<item>] [<words>]",
     examples=("/ecos repair", "/ecos repair acme/api#30", "/ecos repair acme/api#30 round half to even"),
@@ -168,20 +174,25 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
     if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
         return CommandAnswer(RepairRefused(item))
-    wish = _find_wish(command, pull, speaker, situation)
+    origin = speaker.origin
+    is_read_in_thread = origin is not None and origin.item == item == pull
+    wish = _find_wish(command, speaker, situation, is_read_in_thread=is_read_in_thread)
+    repair = get_repair_state(pull, state)
     named_issue = item if find_joined_pull(item, state) == pull else None
     request = Request(
-        f"asked:{situation.cause}",
+        _choose_request_key(repair, situation.cause),
         situation.now,
         written=speaker.at,
         wish=wish,
         by_agent=by_agent,
         issue=named_issue,
         login=speaker.provenance.login,
-        text=speaker.text if speaker.origin and speaker.origin.item == pull else None,
-        thread=speaker.origin.item if speaker.origin else None,
+        text=speaker.text if is_read_in_thread else None,
+        thread=origin.item if origin else None,
+        comment=origin.comment if origin else None,
+        command_digest=compute_command_digest(origin, format_canonical_command(command)) if origin else "",
     )
-    repair = get_repair_state(pull, state)
+    repair = _drop_edited_requests(repair, request, speaker, situation)
     with_wishes = [
         earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
     ][-MAX_WISHES_PER_PULL:]
@@ -201,8 +212,32 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     return admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
 
 
+def _choose_request_key(repair: RepairState, cause: str) -> str:
+    """Return a key that no request of ``repair`` has, since one comment can make several."""
+    taken = {request.key for request in repair.requests}
+    keys = (f"{ASKED_KEY_PREFIX}{cause}:{position}" for position in count())
+    return next(key for key in keys if key not in taken)
+
+
+def _drop_edited_requests(repair: RepairState, new: Request, speaker: Speaker, situation: Situation) -> RepairState:
+    """Return ``repair`` without the waiting requests that an edit of a comment has replaced by ``new``."""
+    update = next((text for text in situation.heard if text.incoming.origin == speaker.origin), None)
+    if update is None or not update.incoming.edited:
+        return repair
+    unchanged = {compute_command_digest(update.incoming.origin, key) for key in update.keys} - {new.command_digest}
+    kept = (
+        request
+        for request in repair.requests
+        if (request.thread, request.comment) != (new.thread, new.comment)
+        or request.command_digest in unchanged
+        or request.key in repair.handed
+        or request.key.startswith(f"{ASKED_KEY_PREFIX}{situation.cause}:")
+    )
+    return replace(repair, requests=tuple(kept))
+
+
 def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    instruction = _find_wish(command, None, speaker, situation)
+    instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
     if instruction is None:
         return CommandAnswer(WishRefused(lacks_words=True))
     if speaker.was_answered:  # The planner got it before a restore.
@@ -250,17 +285,17 @@ def admit_request(
 
 
 def _find_wish(
-    command: Repair, pull: IssueId | None, speaker: Speaker, situation: Situation
+    command: Repair, speaker: Speaker, situation: Situation, *, is_read_in_thread: bool
 ) -> RepairInstruction | None:
     """Return the instructions given with the command, or ``None`` if there are none to store.
 
-    Those that are written on the pull request are not stored, since the agent reads them there anyway.
+    Those that are written on the pull request, and for all of it, are not stored: its agents read them there anyway.
     """
     if typed := situation.observed.details.get(WishTyped):
         return RepairInstruction(ClaimHolder(login=speaker.provenance.login), typed.words)
-    if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
+    words = speaker.remark or (command.wish and Span(speaker.text, command.wish.start, command.wish.end))
+    if words is None or speaker.origin is None or is_read_in_thread:
         return None
-    words = Span(speaker.text, command.wish.start, command.wish.end)
     return RepairInstruction(build_claim_holder(speaker, situation.known), words)
 
 

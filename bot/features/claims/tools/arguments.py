@@ -160,10 +160,10 @@ class BlockerEntry(ContextEntry, total=False):
 
 
 class EarlierWorkEntry(TypedDict, total=False):
-    """A summary or a note that a worker on a blocker has left, in the result of the tool ``context``."""
+    """A summary or a note that an earlier worker has left, in the result of the tool ``context``."""
 
     on: str
-    """The name of the blocker or, for a repair, of its pull request."""
+    """The name of the issue or, for a repair, of its pull request."""
     kind: str
     """One of ``summary``, ``note`` and ``repair``. The last is the summary of a repair."""
     by: str
@@ -201,6 +201,8 @@ class ContextReport(ItemRow, total=False):
     plan_comments: list[PlanComment]
     blockers: list[BlockerEntry]
     earlier_work: list[EarlierWorkEntry]
+    own_work: list[EarlierWorkEntry]
+    """The summaries of the work in the issue's own open pull request."""
     joined_issues: list[ContextEntry]
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]

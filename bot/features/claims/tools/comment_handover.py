@@ -43,9 +43,9 @@ class CommentHandover:
         self._offers: dict[int, _Offer] = {}
         """By the identity of the entry, since two comments can be alike."""
 
-    def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId | None) -> None:
-        """Note that ``entry`` stands for ``comment`` in ``thread``, which is None for a plan."""
-        if self._run and has_words_of_person(body, self._state, thread):
+    def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
+        """Note that ``entry`` stands for ``comment`` in ``thread``."""
+        if self._run and has_words_of_person(body, thread, self._state, counts_remarks=not is_plan):
             self._offers[id(entry)] = _Offer(entry, name_comment_version(comment, body))
 
     @contextmanager

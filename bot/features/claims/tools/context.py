@@ -8,13 +8,13 @@ from bot.api.arguments import JsonObject
 from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.api.comments import ListedComment, fetch_thread, has_words_for_whole_plan
+from bot.api.comments import ListedComment, fetch_thread
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.full_texts import read_full_text
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.comment_handover import CommentHandover
-from bot.features.claims.tools.earlier_work import list_earlier_work
+from bot.features.claims.tools.earlier_work import list_earlier_work, list_own_work
 from bot.features.claims.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.claims.tools.holds import list_questions_and_answers
 from bot.features.claims.tools.pull_report import add_pull_report_to_context
@@ -38,6 +38,7 @@ SHORTENABLE_LISTS = (
     "plan_comments",
     "blockers",
     "earlier_work",
+    "own_work",
     "pull_requests",
     "failed_checks",
     "reviews",
@@ -150,8 +151,6 @@ class _ContextCollector:
         comments: list[ListedComment] = []
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
-        # A remark for one item reaches its agent by its request, and decides nothing for the others.
-        comments = [comment for comment in comments if has_words_for_whole_plan(comment.body)]
         texts = await asyncio.gather(*(comment.read_maintainer_text(self.caller) for comment in comments))
         entries = list[tools.PlanComment]()
         for comment, text in zip(comments, texts, strict=True):
@@ -163,7 +162,7 @@ class _ContextCollector:
                     "text": text,
                     "at": format_timestamp(comment.at),
                 }
-                self.handover.offer(entry, comment.id, comment.body, None)
+                self.handover.offer(entry, comment.id, comment.body, comment.item, is_plan=True)
                 entries.append(entry)
         return entries
 
@@ -221,6 +220,8 @@ async def build_context_report(
     result["earlier_work"], collector.left_out["earlier_work"] = await list_earlier_work(
         caller, blockers[:MAX_ITEMS_PER_LIST], item.repo, max_chars=params.size // 3
     )
+    own_work = list_own_work(caller, [item, *other_issues], max_chars=params.size // 5)
+    result["own_work"] = [entry for entry in own_work if entry not in result["earlier_work"]]
     pull_entries = await collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
     result["decisions"] = await collector.list_comments(item)

@@ -1,4 +1,4 @@
-"""Collects for the tool ``context`` what the workers on an issue's blockers have left: their notes and summaries."""
+"""Collects for the tool ``context`` the summaries and notes that workers have left on an issue and its blockers."""
 
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -10,7 +10,7 @@ from bot.features.claims.tools.finished_blockers import find_pull_of_item, is_fi
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.state.visibility import may_show_code
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, ItemState, RepoId
 
 MAX_NOTES_PER_BLOCKER = 10
 MIN_CUT_TEXT_CHARS = 300
@@ -36,20 +36,39 @@ async def list_earlier_work(
             continue
         if pull := find_joined_pull(blocker, state) or find_pull_of_item(blocker, state):
             issues_by_pull.setdefault(pull, []).append(blocker)
-            deliveries = _list_deliveries(caller, [blocker], pull)
-            work = [delivery for delivery in deliveries if not delivery.is_repair]
-            # The last summary also covers what earlier attempts did.
-            entries += [*_describe_summaries(caller, work, "summary", blocker)][-1:]
+            entries += _describe_last_summary(caller, blocker, pull)
         notes = await _list_notes(caller, blocker)
         entries += notes[-MAX_NOTES_PER_BLOCKER:]
         omitted_notes += len(notes[:-MAX_NOTES_PER_BLOCKER])
     for pull, issues in issues_by_pull.items():
-        # A repair is stored with one issue of its pull request, but may change the work of any.
-        deliveries = _list_deliveries(caller, [*issues, *list_pull_members(pull, state)], pull)
-        repairs = [delivery for delivery in deliveries if delivery.is_repair]
-        entries += _describe_summaries(caller, repairs, "repair", pull)
+        entries += _describe_repairs(caller, issues, pull)
     _cut_longest_texts(entries, max_chars)
     return entries, omitted_notes
+
+
+def list_own_work(caller: Caller, issues: Sequence[IssueId], *, max_chars: int) -> list[EarlierWorkEntry]:
+    """Return the summaries of ``issues`` in the open pull request of the first one, and then those of its repairs."""
+    deliveries = RUNNER_DELIVERIES.of(caller.state).get(issues[0])
+    snapshot = caller.state.items.get(deliveries[-1].pull) if deliveries else None
+    if not deliveries or snapshot is None or snapshot.state is not ItemState.OPEN:
+        return []
+    pull = deliveries[-1].pull
+    entries = [entry for issue in sorted(issues) for entry in _describe_last_summary(caller, issue, pull)]
+    entries += _describe_repairs(caller, issues, pull)
+    _cut_longest_texts(entries, max_chars)
+    return entries
+
+
+def _describe_last_summary(caller: Caller, issue: IssueId, pull: IssueId) -> list[EarlierWorkEntry]:
+    """Return an entry with the last summary of the work on ``issue``. It also covers what earlier attempts did."""
+    work = [delivery for delivery in _list_deliveries(caller, [issue], pull) if not delivery.is_repair]
+    return [*_describe_summaries(caller, work, "summary", issue)][-1:]
+
+
+def _describe_repairs(caller: Caller, issues: Sequence[IssueId], pull: IssueId) -> Iterator[EarlierWorkEntry]:
+    """Yield an entry for each repair of ``pull``. A repair is stored with one issue, but may change the work of any."""
+    deliveries = _list_deliveries(caller, [*issues, *list_pull_members(pull, caller.state)], pull)
+    return _describe_summaries(caller, [delivery for delivery in deliveries if delivery.is_repair], "repair", pull)
 
 
 def _list_deliveries(caller: Caller, issues: Iterable[IssueId], pull: IssueId) -> list[Delivery]:

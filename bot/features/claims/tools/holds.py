@@ -8,6 +8,7 @@ from bot.api.arguments import Outcome, build_success, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.link_limits import check_agent_may_link
+from bot.api.remarks import strip_remarks_for_others
 from bot.errors import UserMistake
 from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.calls import build_release_call, evaluate_release, would_create_cycle
@@ -26,7 +27,7 @@ from bot.record.text import Text
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES, find_accepted_no_change
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.silence import get_silence_end
@@ -251,6 +252,12 @@ async def _filter_people_with_triage_rights(caller: Caller, logins: list[str], i
     return tuple(people)
 
 
+def read_answer(caller: Caller, item: IssueId, answer: QuestionAnswer) -> str | None:
+    """Return the words of ``answer``, without the remarks that its comment has for other items."""
+    text = caller.get_stored_text(answer.text)
+    return strip_remarks_for_others(text, item, caller.state) if text and answer.comment else text
+
+
 async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[QuestionEntry]:
     """Return what agents asked about ``item`` and what people answered, in one list.
 
@@ -271,7 +278,7 @@ async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[Ques
         )
         if answer := question.answer:
             person = ClaimHolder(login=answer.login)
-            answer_passage = await caller.attribute_text(caller.get_stored_text(answer.text), person, item.repo)
+            answer_passage = await caller.attribute_text(read_answer(caller, item, answer), person, item.repo)
             kind = "answer" if answer.text else "released"
             rows.append(
                 {

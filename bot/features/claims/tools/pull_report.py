@@ -11,12 +11,13 @@ from typing import TypedDict
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import get_comment_id, is_worth_reading
+from bot.api.remarks import strip_remarks_for_others
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.features.claims.tools.arguments import ContextReport, PullEntry
 from bot.features.claims.tools.comment_handover import CommentHandover
-from bot.features.claims.tools.repair_instructions import list_repair_instructions
+from bot.features.claims.tools.repair_instructions import list_comments_passed_to_others, list_repair_instructions
 from bot.frozen import dataclass, field
 from bot.github.changes import Review
 from bot.github.evidence.failures import CiFailure, fetch_failures
@@ -25,8 +26,9 @@ from bot.github.objects import GHOST, Comment, to_actor, to_instant
 from bot.messaging.events.formats import format_timestamp
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
-from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
+from bot.state.feature_tables.claims import CLAIMS, find_closing_items
+from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, list_flaw_names
+from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
@@ -126,10 +128,12 @@ class FeedbackCache:
 
 
 async def build_pull_report(
-    caller: Caller, items: Sequence[IssueId], feedback_cache: FeedbackCache | None = None
+    caller: Caller, items: Sequence[IssueId], feedback_cache: FeedbackCache | None = None, reader: IssueId | None = None
 ) -> Report:
     """Return a report on the open pull requests among ``items`` that the caller sees. Those that need repair
     come first.
+
+    ``reader`` is the issue whose agent gets the report. Without it, that is the issue whose repair is under way.
     """
     state = caller.state
     result = Report()
@@ -144,8 +148,14 @@ async def build_pull_report(
     fetch_feedback = feedback_cache.get_or_fetch if feedback_cache else _fetch_feedback
     feedbacks = await asyncio.gather(*(fetch_feedback(caller, pull) for pull in pulls[:MAX_REPORTED_PULLS]))
     for pull, feedback in zip(pulls, feedbacks, strict=False):
-        await _add_pull_to_report(result, caller, pull, feedback)
+        await _add_pull_to_report(result, caller, pull, feedback, reader or _find_repairing_issue(pull, state))
     return result
+
+
+def _find_repairing_issue(pull: IssueId, state: State) -> IssueId | None:
+    issue = find_issue_for_repair(pull, state)
+    claim = CLAIMS.of(state).get(issue) if issue else None
+    return issue if claim and claim.is_repairing else None
 
 
 async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
@@ -176,7 +186,13 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     return replace(feedback, failures=failures)
 
 
-async def _add_pull_to_report(result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback) -> None:
+async def _add_pull_to_report(
+    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback, reader: IssueId | None
+) -> None:
+    line_comments = {get_comment_id(text): text for text in feedback.texts if isinstance(text, LineComment)}
+    if reader:
+        passed_on = list_comments_passed_to_others(caller, pull, reader, line_comments.values())
+        feedback = replace(feedback, texts=[text for text in feedback.texts if text not in passed_on])
     head = feedback.pull.head if feedback.pull else None
     name = str(caller.format_item_name(pull))
     branch = _find_branch_unless_fork(pull, feedback)
@@ -194,7 +210,7 @@ async def _add_pull_to_report(result: Report, caller: Caller, pull: IssueId, fee
             "needs_repair": list_flaw_names(pull, caller.state),
         }
     )
-    result.reviews += await list_repair_instructions(caller, pull)
+    result.reviews += await list_repair_instructions(caller, pull, reader, line_comments)
     result.reviews += reversed(reviews)
     result.failures += ((name, failure) for failure in feedback.failures)
 
@@ -220,7 +236,9 @@ async def _list_reviews(result: Report, caller: Caller, pull: IssueId, feedback:
     ``result``.
     """
     with_path = bool(_find_branch_unless_fork(pull, feedback))
-    feedback_texts = (text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, text))
+    feedback_texts = (
+        text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, pull, text)
+    )
     sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
     rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path) for text in sorted_texts))
     reviews = [row for row in rows if row]
@@ -259,9 +277,9 @@ def _get_submission_time(text: Review | Comment) -> Instant:
     return to_instant(time_text) if time_text else Instant(0)
 
 
-def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
+def _is_feedback(caller: Caller, pull: IssueId, text: Review | Comment) -> bool:
     has_verdict = isinstance(text, Review) and text.verdict is not None
-    return has_verdict or is_worth_reading(caller.state, text.user, text.body)
+    return has_verdict or is_worth_reading(text, pull, caller.state)
 
 
 async def _build_review_row(caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool) -> ReviewRow | None:
@@ -271,6 +289,7 @@ async def _build_review_row(caller: Caller, pull: IssueId, text: Review | Commen
     passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
+    passage = replace(passage, source=strip_remarks_for_others(text.body or "", pull, caller.state))
     written_at = format_timestamp(_get_submission_time(text))
     row = ReviewRow(
         pull_request=str(caller.format_item_name(pull)),
@@ -308,7 +327,7 @@ async def add_pull_report_to_context(
     Returns what was left out of each list.
     """
     items = [item, *sorted(find_closing_items(item, caller.state))]
-    pull_report = await build_pull_report(caller, items)
+    pull_report = await build_pull_report(caller, items, reader=item if items[1:] else caller.grant.only)
     for row, source, pull in pull_report.sources:
         handover.offer(row, get_comment_id(source), source.body or "", pull)
     result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)

@@ -1,40 +1,50 @@
 """Gives an agent the instructions of ``/ecos repair WORDS`` commands that it would not find on the pull request."""
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
 from bot.api.caller import Caller
+from bot.api.remarks import is_for_thread, list_remarks
+from bot.features.claims.repairs.commands import ASKED_KEY_PREFIX
+from bot.features.claims.repairs.evidence import add_comment_location
 from bot.features.claims.repairs.rows import ReviewRow
 from bot.features.claims.repairs.wishes import describe_other_recipients, find_wish_of_request
 from bot.features.claims.tools.wishes import list_preceding_exchange
+from bot.frozen import replace
 from bot.github.evidence.job_log import clean_output
+from bot.github.feedback import LineComment
 from bot.messaging.events.formats import format_timestamp
-from bot.record.text import read_span
-from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
+from bot.record.clients import REMARK_REASONS
+from bot.record.text import Span, read_span
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repairs import (
     LinePlace,
-    find_issue_for_repair,
+    RepairInstruction,
+    Request,
     list_open_repair_requests,
     list_postponed_requests,
 )
-from bot.state.feature_tables.replies import list_standing_replies
+from bot.state.feature_tables.replies import AgentReply, list_standing_replies
 from bot.text.hidden_text import strip_invisible_characters
-from bot.vocabulary import IssueId
+from bot.vocabulary import CommentId, IssueId
 
 MAX_EARLIER_REPLIES = 3
 
 
-async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[ReviewRow]:
-    """Return the texts of the open repair requests for ``pull`` that were written elsewhere, the newest first.
+async def list_repair_instructions(
+    caller: Caller, pull: IssueId, reader: IssueId | None, line_comments: Mapping[CommentId, LineComment]
+) -> list[ReviewRow]:
+    """Return the texts of the open repair requests for ``pull`` that its thread lacks, the newest first.
 
-    During a repair, the requests that wait for the repairs of other issues are left out.
+    For the agent of the issue ``reader``, the requests that wait for the repairs of other issues are left out.
     """
     state = caller.state
-    issue = find_issue_for_repair(pull, state)
-    postponed = []
-    if issue and (claim := CLAIMS.of(state).get(issue)) and claim.is_repairing:
-        postponed = list_postponed_requests(pull, issue, state)
+    postponed = list_postponed_requests(pull, reader, state) if reader else []
+    requests = [request for request in list_open_repair_requests(pull, state) if request not in postponed]
     rows = []
-    for request in reversed(list_open_repair_requests(pull, caller.state)):
-        if (wish := request.wish) is None or request in postponed:
-            continue
+    for request, wish in _list_instructions(reversed(requests), caller):
         if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
             continue
         passage = await caller.attribute_text(text[wish.words.start : wish.words.end], wish.by, pull.repo)
@@ -49,6 +59,9 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
             row["issue"] = str(caller.format_item_name(request.issue))
         if wish.place:
             _add_place(row, wish.place, caller)
+        elif request.comment in line_comments:
+            add_comment_location(row, line_comments[request.comment])
+            row["path_origin"] = "agent"
         rows.append(row)
         if row["text"] and (found := find_wish_of_request(request.key, state)):
             plan, plan_wish, recipient = found
@@ -64,13 +77,59 @@ async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[Review
                 )
                 for said in list_preceding_exchange(caller, plan, plan_wish, recipient)
             )
-    return rows + await _list_settled_remarks(caller, pull)
+    is_for_whole_pull = reader is None or any(
+        not request.issue for request in requests if request.flaw in REMARK_REASONS
+    )
+    replies = [reply for reply in list_standing_replies(pull, state) if is_for_whole_pull or reply.issue == reader]
+    return rows + await _list_settled_remarks(caller, pull, replies)
 
 
-async def _list_settled_remarks(caller: Caller, pull: IssueId) -> list[ReviewRow]:
-    """Return the last replies and their remarks, the newest first, since a new remark may refer to them."""
+def _list_instructions(requests: Iterable[Request], caller: Caller) -> Iterator[tuple[Request, RepairInstruction]]:
+    for request in requests:
+        if request.thread and request.comment is None and request.key.startswith(ASKED_KEY_PREFIX):
+            yield from ((request, wish) for wish in _complete_older_request(request, request.thread, caller))
+        elif request.wish:
+            yield request, request.wish
+
+
+def _complete_older_request(request: Request, thread: IssueId, caller: Caller) -> list[RepairInstruction]:
+    """Return the words of a request of an earlier release, which left some of them for agents to read in ``thread``.
+
+    It has recorded only the first line, or on a pull request only the comment as a whole.
+    """
+    state = caller.state
+    wish = request.wish
+    text = wish.words.text if wish else request.text
+    if text is None:
+        return []
+    remarks = list_remarks(caller.get_stored_text(text) or "", thread, state)
+    spans = {Span(text, remark.words.start, remark.words.end): remark for remark in remarks if remark.words}
+    if wish:
+        return [replace(wish, words=next((span for span in spans if span.start == wish.words.start), wish.words))]
+    by = find_agent_by_bot_login(request.login, state)
+    writer = ClaimHolder(by.name if by else "", request.login)
+    return [RepairInstruction(writer, span) for span in spans if not is_for_thread(spans[span], thread, state)]
+
+
+def list_comments_passed_to_others(
+    caller: Caller, pull: IssueId, reader: IssueId, line_comments: Iterable[LineComment]
+) -> list[LineComment]:
+    """List those of ``line_comments`` that a person has sent from the review page to another issue than ``reader``."""
+    state = caller.state
+    wishes = (request.wish for request in list_postponed_requests(pull, reader, state))
+    remarks = [(wish.place.path, wish.words) for wish in wishes if wish and wish.place]
+    runs = (AGENT_RUNS.of(state).get(issue) for issue in list_pull_members(pull, state) if issue != reader)
+    triggers = (trigger for run in runs if run for attempt in run.attempts for trigger in attempt.triggers)
+    remarks += ((trigger.path, trigger.wish) for trigger in triggers if trigger.path and trigger.wish)
+    get_text = caller.get_stored_text
+    sent = {(read_span(path, get_text), *read_span(words, get_text).split()) for path, words in remarks}
+    return [comment for comment in line_comments if (comment.path, *(comment.body or "").split()) in sent]
+
+
+async def _list_settled_remarks(caller: Caller, pull: IssueId, replies: Sequence[AgentReply]) -> list[ReviewRow]:
+    """Return the last ``replies`` and their remarks, the newest first, since a new remark may refer to them."""
     rows = []
-    for _, attempt in reversed(list_standing_replies(pull, caller.state)[-MAX_EARLIER_REPLIES:]):
+    for _, attempt in reversed(replies[-MAX_EARLIER_REPLIES:]):
         reply = caller.get_stored_text(attempt.reply) if attempt.reply else None
         texts = [(reply, ClaimHolder(agent=attempt.profile), attempt.ended or attempt.began)]
         texts += [

@@ -8,7 +8,7 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.text import read_span
 from bot.state.feature_tables.wishes import WISHES, Wish
 from bot.state.visibility import may_show_code
-from bot.text.hidden_text import strip_hidden_text
+from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
 from bot.vocabulary import IssueId
 
 
@@ -47,6 +47,6 @@ def _describe_wish(caller: Caller, thread: IssueId, wish: Wish, words: str) -> P
         "on": str(caller.format_item_name(thread)),
         "by": wish.by.login,
         "origin": "maintainer",
-        "text": strip_hidden_text(words),
+        "text": mark_block_quotes_as_untrusted(strip_hidden_text(words)),
         "at": format_timestamp(wish.at),
     }

@@ -83,14 +83,14 @@ class ThreadFetcher:
 
 def _read_comments(texts: Iterable[Comment | Review], thread: Thread, state: State) -> list[ThreadComment]:
     # On a plan, the words of a command are a wish, which has its own record.
-    repaired = thread.item if thread.recipients and thread.kind is not ThreadKind.PLAN else None
+    counts_remarks = bool(thread.recipients) and thread.kind is not ThreadKind.PLAN
     comments = (
         ThreadComment(
             id=get_comment_id(text),
             by=to_actor(text.user),
             at=to_instant(written_at),
             body=text.body or "",
-            has_words=has_words_of_person(text.body or "", state, repaired),
+            has_words=has_words_of_person(text.body or "", thread.item, state, counts_remarks=counts_remarks),
             is_agent_report=has_agent_mark(text.body or ""),
             approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
             line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
