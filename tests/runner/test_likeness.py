@@ -43,6 +43,13 @@ def test_silence_timeouts_count_as_the_same_failure_regardless_of_earlier_output
     assert all(is_same_error(failures[0], failure) for failure in failures)
 
 
+def test_silence_inside_a_tool_is_the_same_failure_as_silence_before_the_first_answer():
+    """A gateway may go down while a subagent works."""
+    details = ("the agent was silent for 10 minutes", "the agent was silent for 10 minutes inside its tool `Agent`")
+    failures = [build_agent_failure_signature(supervise.ProgramEnding("silent", detail), None) for detail in details]
+    assert is_same_error(*failures)
+
+
 def test_acp_end_of_turn_line_is_ignored_when_failures_are_compared():
     """goose ends its turn as usual after an outage."""
     outputs = ("Network error: Could not connect", "I cannot prove this theorem")

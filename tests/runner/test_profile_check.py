@@ -38,6 +38,19 @@ async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(tmp
     assert words in str(findings)
 
 
+@pytest.mark.parametrize("work", ["true", WRITE])
+async def test_profile_check_blames_the_tool_and_not_the_model_if_the_agent_falls_silent_in_a_call(tmp_path, work):
+    call = {"type": "tool_use", "id": "1", "name": "suggest", "input": {}}
+    script = f"echo '{json.dumps({'message': {'content': [call]}})}'; {work}; sleep 1h"
+    profile = AgentLaunchProfile("a", ("sh", "-c", script), output="claude", silence=1)
+
+    findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
+
+    assert [(row.subject, row.verdict) for row in findings[1:]] == [("model", "ok"), ("tools", "failed")]
+    assert "the agent was silent for 1 s inside its tool `suggest`" in findings[-1].detail
+    assert "key" not in findings[-1].detail
+
+
 async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(tmp_path):
     (finding,) = await check_agent(AgentLaunchProfile("a", ("no-such-agent",)), {}, tmp_path)
     assert (finding.subject, finding.verdict) == ("program", "failed")

@@ -74,6 +74,8 @@ class ProgramEnding:
     command: ProjectCommand = _NO_COMMAND
     """The set-up or test command that ended, without the wrapper."""
     exit_code: int | None = None
+    silent_tool: str = ""
+    """The tool inside whose call an agent fell silent, if there is one."""
 
 
 @dataclass
@@ -253,6 +255,7 @@ class _SupervisedProgram:
         )
         self._last_error_lines = deque[str](maxlen=30)
         self._has_printed = False
+        self._silent_tool = ""
         self._loop_watch = LoopWatch(job.workspace)
         self._reader_tasks: list[asyncio.Task[None]] = []
         self._started_at = self._last_alive_at = time.monotonic()
@@ -276,9 +279,11 @@ class _SupervisedProgram:
             finally:
                 await _run_shielded(self._end_processes())
             kind, description = ending or self._classify_exit()
+            if self._silent_tool:
+                description += f" inside its tool `{self._silent_tool}`"
             output = self._log.tail
             self._log.append_text(f"--- {self._name} {description}")
-        return ProgramEnding(kind, f"{self._name} {description}", output)
+        return ProgramEnding(kind, f"{self._name} {description}", output, silent_tool=self._silent_tool)
 
     async def _start_process(self) -> None:
         if self.is_cleanup:
@@ -334,8 +339,11 @@ class _SupervisedProgram:
                 if work.done():
                     return None
                 if repeated_call.done():
-                    return "looped", self._describe_loop(repeated_call.result().name)
+                    call = self._shorten_call(repeated_call.result().name) or "a call"
+                    return "looped", f"kept repeating `{call}` with the same result and no changed file"
                 if reason := find_reason_to_stop(progress, self.max_silence_seconds, self._reader.end):
+                    if reason[0] == "silent":  # Once it is told to stop, the agent ends its calls.
+                        self._silent_tool = self._shorten_call(self._loop_watch.calls.find_open_tool())
                     return reason
         except asyncio.CancelledError:
             # It is stopped from outside, so its silence so far was allowed.
@@ -345,12 +353,11 @@ class _SupervisedProgram:
             # An early second cancellation would cut short the agent's time to report its cost.
             await _run_shielded(cancel_and_wait(work, repeat_seconds=5))
 
-    def _describe_loop(self, call: str) -> str:
-        """Return the description of a loop, with ``call`` as one short piece of code without secrets or local paths."""
+    def _shorten_call(self, call: str) -> str:
+        """Return the agent's words for a ``call`` as one short piece of code, without secrets or local paths."""
         call = self._job.secrets.mask(strip_control_characters(call))
         call = call.replace(str(self._job.workspace), ".").replace(str(self._job.workspace.parent), "..")
-        call = " ".join(call.replace("`", "'").split())[:_MAX_CALL_CHARS]
-        return f"kept repeating `{call or 'a call'}` with the same result and no changed file"
+        return " ".join(call.replace("`", "'").split())[:_MAX_CALL_CHARS]
 
     def _update_progress(self) -> None:
         self._reader.poll_report_file()

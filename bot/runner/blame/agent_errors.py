@@ -32,7 +32,7 @@ class FailureSignature:
     """How an agent failed, without the details that differ from one run to the next."""
 
     ending: str
-    """The sentence that says how the program ended, such as "the agent exited with code 1"."""
+    """The sentence that says how the program ended, such as "the agent exited with code 1", or else "silent"."""
     lines: tuple[str, ...]
     """The last lines of the agent's output."""
 
@@ -48,7 +48,8 @@ def _normalize_output(output: str, job: launch.LaunchJob) -> list[str]:
 def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
     """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
     if ending.kind == "silent":
-        return FailureSignature(ending.detail, ())  # It has named no error.
+        # It has named no error. Its tool is left out, since an outage also silences a tool that asks the model.
+        return FailureSignature(ending.kind, ())
     after_command = _normalize_output(ending.output, job)[1:]
     own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN_LINE))
     return FailureSignature(ending.detail, own_lines[-_AGENT_ERROR_LINES:])

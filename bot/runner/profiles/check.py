@@ -28,6 +28,7 @@ _REMEDIES = {
     "quota": "Wait, or raise the quota with your provider.",
 }
 _DEFAULT_REMEDY = "Check the model's address, name and key in the agent's own settings."
+_SILENT_TOOL_REMEDY = "If that tool waits for a person, turn it off in the agent's own settings."
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,6 +71,9 @@ async def check_agent(
         return [ProfileFinding("program", "failed", str(error))]
     findings = [ProfileFinding("program", "ok", program)]
     last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
+    if outcome.ended.silent_tool:  # Only a model that has answered calls a tool.
+        silence = ProfileFinding("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)
+        return [*findings, ProfileFinding("model", "ok", "it answered"), silence]
     has_finished = outcome.ended.kind == "exited"
     if not (outcome.has_changes or (has_finished and progress.dollars)):
         remedy = _REMEDIES.get(outcome.ended.kind, _DEFAULT_REMEDY)

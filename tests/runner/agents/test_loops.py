@@ -110,6 +110,33 @@ def test_call_is_put_together_from_its_events(agent: str) -> None:
     reader = ToolCallReader()
     [call] = [call for now, event in enumerate(STREAMS[agent]) for call in reader.read_ended_calls(event, now)]
     assert (call.name, call.result, call.seconds) == ("ls", "a.py", 1)
+    assert reader.find_open_tool() == ""
+
+
+BEGUN = acp(sessionUpdate="tool_call", title="bash", kind="execute", status="pending", rawInput={})
+
+
+@pytest.mark.parametrize(
+    ("events", "tool"),
+    [
+        (STREAMS["claude"][:1], "Bash"),
+        (STREAMS["codex"][:1], "command_execution"),
+        ([{"type": "item.started", "item": {"id": "1", "type": "collab_tool_call", "tool": "wait"}}], "wait"),
+        (STREAMS["gemini"][:1], "shell"),
+        (STREAMS["cursor"][:1], "shellToolCall"),
+        ([BEGUN, acp(title="List the files", status="in_progress", rawInput=LS)], "bash"),
+        ([BEGUN, acp(status="in_progress")], "bash"),
+        ([BEGUN, acp(rawInput=LS), acp(toolCallId="2", title="read", status="completed")], "bash"),
+        ([BEGUN, acp(rawInput=LS), acp(toolCallId="2", title="question", status="in_progress")], "question"),
+        pytest.param([BEGUN], "", id="the model still writes the call"),
+        pytest.param([BEGUN, acp(status="completed"), acp(title="List the files")], "", id="a late title"),
+    ],
+)
+def test_open_tool_is_that_of_the_latest_call_that_runs(events: list[dict[str, Any]], tool: str) -> None:
+    reader = ToolCallReader()
+    for event in events:
+        list(reader.read_ended_calls(event, 0))
+    assert reader.find_open_tool() == tool
 
 
 @pytest.mark.anyio

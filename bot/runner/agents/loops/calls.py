@@ -8,6 +8,7 @@ from bot.runner.agents.loops.rule import ToolCall
 from bot.runner.agents.output import get_nested_value
 
 _MAX_OPEN_CALLS = 200
+_CODEX_CALL_TYPES = ("command_execution", "mcp_tool_call", "collab_tool_call", "file_change", "web_search")
 
 
 @dataclass(frozen=True)
@@ -22,6 +23,8 @@ class _CallUpdate:
     result: object = None
     status: object = None
     caller: object = None
+    first_title: object = None
+    """The title with which a call of ACP began. ACP has no names of tools, and later titles describe the work."""
 
 
 class ToolCallReader:
@@ -55,6 +58,16 @@ class ToolCallReader:
                     caller=str(known.caller or ""),
                 )
 
+    def find_open_tool(self) -> str:
+        """Return the tool of the latest call that has not ended, in the agent's words, or an empty text."""
+        for _, call in reversed(self._open_calls.values()):
+            is_being_written = call.status == "pending" and not call.arguments  # The model has the turn.
+            is_late_title = call.title and not (call.first_title or call.status)  # Its call has ended.
+            name = call.first_title or call.title or call.tool
+            if name and not (is_being_written or is_late_title):
+                return str(name)
+        return ""
+
 
 def _list_updates(event: dict[str, Any]) -> Iterator[_CallUpdate]:
     match event:
@@ -67,6 +80,7 @@ def _list_updates(event: dict[str, Any]) -> Iterator[_CallUpdate]:
                 places=call.get("locations"),
                 result=call.get("content") or call.get("rawOutput"),
                 status=call.get("status"),
+                first_title=call.get("title") if call.get("sessionUpdate") == "tool_call" else None,
             )
         case {"message": {"content": [*blocks]}}:
             yield from _list_claude_updates(blocks, event.get("parent_tool_use_id"))
@@ -77,10 +91,10 @@ def _list_updates(event: dict[str, Any]) -> Iterator[_CallUpdate]:
                     yield _CallUpdate(
                         call_id, tool, arguments=call.get("args"), result=call.get("result"), status=status
                     )
-        case {"item": {"type": "command_execution" | "mcp_tool_call" | "file_change" | "web_search"} as item}:  # Codex
+        case {"item": {"type": item_type} as item} if item_type in _CODEX_CALL_TYPES:
             yield _CallUpdate(
                 item.get("id"),
-                tool=item.get("tool") or item["type"],
+                tool=item.get("tool") or item_type,
                 arguments=item.get("arguments") or item.get("command") or item.get("changes") or item.get("query"),
                 result=item.get("aggregated_output") or item.get("result") or item.get("error"),
                 status=item.get("status", "completed") if event.get("type") == "item.completed" else None,

@@ -26,8 +26,8 @@ class LoopWatch:
     def __init__(self, workspace: Path) -> None:
         self.repeated_call: asyncio.Future[ToolCall] = asyncio.get_running_loop().create_future()
         """Done once the agent is in a loop."""
+        self.calls = ToolCallReader()
         self._workspace = workspace
-        self._reader = ToolCallReader()
         self._rule = LoopRule()
         self._started_at = time.time() - _CLOCK_MARGIN_SECONDS
         self._file_states: dict[str, int] | None = None
@@ -41,7 +41,7 @@ class LoopWatch:
 
     async def feed_lines(self, lines: list[str]) -> None:
         events = filter(None, map(parse_json_event, lines))
-        calls = [call for event in events for call in self._reader.read_ended_calls(event, time.monotonic())]
+        calls = [call for event in events for call in self.calls.read_ended_calls(event, time.monotonic())]
         if self.repeated_call.done():
             self._later_calls += len(calls)
             return
