@@ -120,6 +120,9 @@ class AgentRunner:
 
         If the bot refuses the runner, this raises UserMistake or Misconfigured once all agents have ended.
         """
+        limits = self._work_request.limits
+        if (limits.dollars or limits.daily_dollars) and not limits.minutes:
+            self._warn_of_dollar_limit(self._parts.profile, None)
         self._set_slot_count(self._wanted_slots)
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
