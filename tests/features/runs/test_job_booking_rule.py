@@ -54,6 +54,8 @@ def test_running_job_reserves_its_allowance_against_attempts():
         (JOB, JobUseCalled(PROFILE, "lease", 9, 8, has_ended=True), Usage(1, time=9, cost=8)),
         (JOB, JobUseCalled(PROFILE, "lease", 1, None, has_ended=True), Usage(1, time=5, cost=50)),
         (JOB, build_lost_job_call(JOB, NOW + 3), Usage(1, time=8, cost=50)),
+        (JOB, build_lost_job_call(JobBooking(replace(USE, cost=7)), NOW + 3), Usage(1, time=8, cost=7)),
+        (JOB, JobUseCalled(PROFILE, "lease", 9, 0, has_ended=True), Usage(1, time=9, cost=0)),
         (JobBooking(replace(USE, time=0)), JobUseCalled(PROFILE, "lease", 0, None, has_ended=True), Usage()),
         (JobBooking(USE, ISSUE), JobUseCalled(PROFILE, "lease", 9, 8, has_ended=True), Usage(0, 0, 9, 8, 9, 8)),
     ],
