@@ -38,6 +38,7 @@ from bot.crews.split.planner_task import (
     describe_plan,
     describe_wish,
     get_answer_fields,
+    is_short_request,
     list_answer_fields,
     number_lines,
     parse_planner_answer,
@@ -336,9 +337,10 @@ class _SplitRun:
         self, role: SplitRole, instruction: str, task_data: dict[str, Any], lookup_results: Sequence[str]
     ) -> str:
         brief = self.shown
-        data = describe_plan(brief, number_lines(brief.text))
+        is_quoted_in_task = role is SplitRole.PLANNER and is_short_request(self.brief)
+        data = describe_plan(brief, "see the request above" if is_quoted_in_task else number_lines(brief.text))
         max_issues = self._compute_max_issues() if brief == self.brief else len(brief.theory)
-        task = render_instructions(role, max_issues)
+        task = render_instructions(role, self.brief, max_issues)
         blocks = [task, wrap_in_data_block(dump_prompt_json(data))]
         if self.comments:
             blocks += ["The maintainers' comments:", wrap_in_data_block(self.comments)]

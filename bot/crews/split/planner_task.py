@@ -24,13 +24,41 @@ from bot.crews.split.step_order import SplitRole
 from bot.crews.strict_json import MalformedJson
 
 PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
+MAX_REQUEST_CHARS = 4_000
 
 
-def render_instructions(role: SplitRole, max_issues: int) -> str:
-    template: str = PROMPTS[role]["description"]
-    return template.format(
-        issues=max_issues, title=MAX_PROPOSED_TITLE_LENGTH, body=MAX_PROPOSED_BODY_LENGTH, reason=MAX_QUOTE_LENGTH
-    )
+def is_short_request(brief: Brief) -> bool:
+    """Return whether the plan is only one paragraph that says what is wanted, and has no issues yet.
+
+    A block quote has somebody else's words, so a plan with one stays data.
+    """
+    lines = [line.strip() for line in brief.text.strip().split("\n")]
+    is_one_paragraph = all(lines) and not any(line.startswith(">") for line in lines)
+    has_parts = bool(brief.theory or brief.work or brief.issues_at_work)
+    return is_one_paragraph and len(brief.text) <= MAX_REQUEST_CHARS and not has_parts
+
+
+def render_instructions(role: SplitRole, brief: Brief, max_issues: int) -> str:
+    """Return the task of ``role``. For a short request, the planner's task is short too, and quotes it."""
+    limits = {
+        "issues": max_issues,
+        "title": MAX_PROPOSED_TITLE_LENGTH,
+        "body": MAX_PROPOSED_BODY_LENGTH,
+        "reason": MAX_QUOTE_LENGTH,
+    }
+    paragraphs = {name: text.format(**limits) for name, text in PROMPTS["shared"].items()}
+    if role is SplitRole.PLANNER and is_short_request(brief):
+        template: str = PROMPTS[role]["description_for_request"]
+        return template.format(**limits, **paragraphs, request=_quote_request(brief))
+    return str(PROMPTS[role]["description"]).format(**limits, **paragraphs)
+
+
+def _quote_request(brief: Brief) -> str:
+    """Quote the plan's text, after its title unless that was made from the text."""
+    text = brief.text.strip()
+    is_title_repeated = text.startswith(brief.title.removesuffix("…"))
+    lines = (text if is_title_repeated else f"{brief.title}\n{text}").splitlines()
+    return "\n".join(f"> {line}" for line in lines)
 
 
 def number_lines(text: str) -> str:
@@ -68,7 +96,7 @@ def describe_wish(wish: SplitInstructions) -> dict[str, object]:
 
 def render_answer_form(kind: type, brief: Brief) -> str:
     """Return how an answer of the type ``kind`` must look."""
-    form: str = PROMPTS["answers"][kind.__name__]
+    form: str = PROMPTS["answers"]["for_request" if kind is Proposal and is_short_request(brief) else kind.__name__]
     if brief.issues_at_work and kind in (Proposal, Revision):
         return form.removesuffix("}") + str(PROMPTS["answers"]["ending_for_wish"])
     return form

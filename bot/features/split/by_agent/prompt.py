@@ -9,6 +9,7 @@ from bot.crews.split.planner_task import (
     describe_plan,
     describe_wish,
     get_answer_fields,
+    is_short_request,
     number_lines,
     render_answer_form,
     render_instructions,
@@ -19,6 +20,7 @@ from bot.crews.split.step_order import SplitRole, dump_prompt_json
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 
 PLAN_FILE = "numbered-plan.txt"
+_PLAN_PATH = f"{INPUT_FOLDER}/{PLAN_FILE}"
 MAX_INLINE_PLAN_CHARS = 60_000
 """A longer plan is only in its file, which the agent can read piece by piece."""
 
@@ -31,33 +33,38 @@ def render_agent_prompt(
     ``surroundings`` has what a crew would look up with its tools.
     """
     texts = PROMPTS["coding_agent"]
-    plan_path = f"{INPUT_FOLDER}/{PLAN_FILE}"
-    data = {**describe_plan(brief, text=f"see {plan_path}"), **surroundings}
+    data = {**describe_plan(brief, text=f"see {_PLAN_PATH}"), **surroundings}
+    has_long_task = not is_short_request(brief)
     blocks = [
         texts["heading_for_wish" if brief.issues_at_work else "heading"],
-        texts["opening"].format(inputs=INPUT_FOLDER, answer=ANSWER_FILE),
-        PROMPTS["agents"][SplitRole.PLANNER]["backstory"],
-        render_instructions(SplitRole.PLANNER, MAX_PROPOSED_ISSUES),
-        PROMPTS["research"],
-        texts["unmerged"],
+        texts["opening"].format(answer=ANSWER_FILE),
+        render_instructions(SplitRole.PLANNER, brief, MAX_PROPOSED_ISSUES),
+        PROMPTS["research"] if has_long_task else "",
+        texts["unmerged"] if has_long_task or surroundings.get("existing_items") else "",
         PROMPTS["named_items"] if surroundings.get("named_items") else "",
         _render_data(data),
+        *(_render_plan_text(brief) if has_long_task else ()),
     ]
-    if len(brief.text) <= MAX_INLINE_PLAN_CHARS:
-        # No line of the plan can pass for the end of the block, since each begins with its number.
-        blocks += ["The plan's text:", wrap_in_data_block(number_lines(brief.text))]
-    else:
-        blocks.append(f"Read the plan's text in `{plan_path}`, to its last line.")
     if brief.wish:
         blocks += [render_wish_instructions(SplitRole.PLANNER, brief.wish), _render_data(describe_wish(brief.wish))]
     blocks.append(correction)
     if last_proposal:
         blocks.append(_render_data({"proposal": get_answer_fields(last_proposal)}))
     blocks += [
+        texts["last_check"] if has_long_task else "",
         texts["closing"].format(answer=ANSWER_FILE),
         render_answer_form(Revision if last_proposal else Proposal, brief),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def _render_plan_text(brief: Brief) -> list[str]:
+    """Return the paragraphs with the plan's text, or with its place if it is too long."""
+    documents = PROMPTS["coding_agent"]["documents"].format(inputs=INPUT_FOLDER)
+    if len(brief.text) > MAX_INLINE_PLAN_CHARS:
+        return [documents, f"Read the plan's text in `{_PLAN_PATH}`, to its last line."]
+    # No line of the plan can pass for the end of the block, since each begins with its number.
+    return [documents, "The plan's text:", wrap_in_data_block(number_lines(brief.text))]
 
 
 def render_repair_request(answer: str, error: str) -> str:
