@@ -41,6 +41,7 @@ class Problem(StrEnum):
     NO_MERGE_METHOD = "no-merge-method"
     NOT_ADOPTED = "not-adopted"
     OUTSIDE_USERS = "outside-users"
+    STEP_BETWEEN = "step-between"
     WRITE_LIMIT = "write-limit"
     LOW_DISK = "low-disk"
     ON_BATTERY = "on-battery"
@@ -53,7 +54,7 @@ class PreflightFinding:
 
     problem: Problem
     subject: str = ""
-    """The repository, owner, profile or folder that has the problem."""
+    """The repository, owner, profile, folder or proposed issue that has the problem."""
     detail: str = ""
     """A name, number or error that the problem's sentence quotes."""
 

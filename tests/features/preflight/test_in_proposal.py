@@ -205,3 +205,20 @@ def test_check_that_github_has_failed_is_repeated_a_few_times(monkeypatch, failu
 
     assert check_plan.await_count == check_count
     assert ("Not all could be checked" in thread.note) is (failure_count >= check_count)
+
+
+@pytest.mark.slow
+def test_proposal_says_where_the_night_ends_until_that_step_is_unticked():
+    thread = Thread()
+    plan = (
+        "## Phase 1\n- [ ] Weigh sacks\n## Phase 2\n- [ ] Seal the scale (manual)\n## Phase 3\n- [ ] Print receipts\n"
+    )
+    thread.edit_body("anna", HERE, plan)
+    thread.wait(2_000).comment("anna", HERE, "/ecos split")
+    thread.wait(20_000)
+    assert "The night will end at `N2`, which is a step for a person: no agent begins N3 until" in thread.note
+
+    thread.edit_proposal("[x] N2", "[ ] N2")
+    thread.wait(60_000)
+
+    assert "The night will end" not in thread.note

@@ -16,6 +16,7 @@ _GITHUB_PROBLEMS = (
     Problem.NOT_ADOPTED,
     Problem.WRITE_LIMIT,
     Problem.OUTSIDE_USERS,
+    Problem.STEP_BETWEEN,
 )
 """The problems that only the bot finds. Their usual sentences tell of no machine."""
 

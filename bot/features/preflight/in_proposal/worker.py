@@ -16,7 +16,7 @@ from bot.features.drafts.proposal_notes import (
 )
 from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.preflight.in_proposal.texts import render_preflight
-from bot.features.preflight.report import Preflight, Problem
+from bot.features.preflight.report import Preflight, PreflightFinding, Problem
 from bot.features.runs.turns.live_facts import get_live_facts
 from bot.frozen import dataclass
 from bot.github.comment import build_comment_call, read_current_comment
@@ -54,6 +54,8 @@ class CheckConditions:
     profiles: frozenset[str]
     """The profiles of the connected runners."""
     job_takers: frozenset[str]
+    steps_between: tuple[PreflightFinding, ...] = ()
+    """The proposal's steps for a person at which the agents would stop. An edit can remove one."""
 
 
 @runtime_checkable

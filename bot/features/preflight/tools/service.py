@@ -28,6 +28,7 @@ from bot.features.preflight.report import (
 from bot.features.preflight.rights import check_app_permissions, check_token_scopes
 from bot.features.preflight.tools.base_tests import BaseTestJobs
 from bot.features.preflight.tools.machine_checks import MachineChecks
+from bot.features.preflight.tools.manual_steps import check_steps_between
 from bot.features.preflight.tools.outside_users import check_outside_users
 from bot.features.preflight.tools.repositories import (
     find_plan_scripts,
@@ -134,6 +135,7 @@ class PreflightService:
             *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),
             *of_github,
             *_check_adoption(repos, state),
+            *(check_steps_between(caller, plan) if plan else ()),
             *(check_outside_users(caller, repos, plan) if plan else ()),
             *of_machine.findings,
         )

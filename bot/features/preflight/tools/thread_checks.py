@@ -5,6 +5,7 @@ from dataclasses import replace
 from bot.api.caller import Caller, build_caller
 from bot.features.preflight.in_proposal.worker import CheckConditions
 from bot.features.preflight.report import Preflight, PreflightRequest
+from bot.features.preflight.tools.manual_steps import check_steps_between
 from bot.features.preflight.tools.outside_users import map_outside_users
 from bot.features.preflight.tools.repositories import list_work_repositories
 from bot.features.preflight.tools.service import PreflightService
@@ -33,6 +34,7 @@ class ThreadChecks:
             repos=(*repos, *sorted(named_users)),
             profiles=profiles,
             job_takers=profiles.intersection(taker.agent for taker in self.ports.job_board.takers),
+            steps_between=tuple(check_steps_between(reader, plan)),
         )
 
     async def check_plan(self, plan: IssueId, *, test_bases: bool) -> Preflight:
