@@ -116,7 +116,7 @@ class RunnerParts:
         siblings: Sequence[SiblingNote] = (),
         unpublished: Sequence[UnpublishedChange] = (),
         *,
-        old_failures: Sequence[str] = (),
+        old_failures: str = "",
     ) -> str:
         files = self.folder.get_issue_files(job.item)
         saved = files.read_saved_attempt()

@@ -28,10 +28,11 @@ _PREFIX_BY_LABEL = {
     "Avec les autres issues du plan, elle doit satisfaire à ceci :": _FRENCH_PREFIX,
 }
 _TASK_LABELS = ("Also do all of these:", "Réaliser aussi tout ceci :")
-_COPIED_PASSAGE = compile_lazily(
+COPIED_PASSAGE = compile_lazily(
     r"^(?:The plan says|(?P<french>Le plan dit )):\n\n(?P<fence>`{3,})markdown\n(?P<text>.*?)(?:\n(?P=fence)$|\Z)",
     re.MULTILINE | re.DOTALL,
 )
+"""Matches the passages that a split has copied from the plan into an issue."""
 _LINK_OR_FOOTER = compile_lazily(
     r"(?:part of|fait partie de|depends.on|dépend de|blocked by)\W+\S*#[0-9]"
     r"|The plan (?:says|has the rest)|Le plan dit|This step is for a person",
@@ -64,7 +65,7 @@ def list_criteria(title: str, body: str) -> tuple[str, ...]:
         if entry.label in _PREFIX_BY_LABEL and entry.place.is_list_entry
     ]
     own = [entry.words for entry in _keep_criteria(entries) if entry.label not in _PREFIX_BY_LABEL]
-    if not (own or shared) and (copy := _COPIED_PASSAGE.search(body)):
+    if not (own or shared) and (copy := COPIED_PASSAGE.search(body)):
         prefix = _FRENCH_PREFIX if copy["french"] else _ENGLISH_PREFIX
         for entry in _keep_criteria(_read_entries(copy["text"])):
             if _is_in_part_of_plan(entry):

@@ -79,3 +79,29 @@ def test_prompt_keeps_a_persons_text_that_only_resembles_noise(text):
 
     quoted_lines = (f"> {line}".rstrip() for line in ("Fix", "", *text.splitlines()))
     assert prompt.endswith("\n".join(quoted_lines) + "\n")
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("title", ["Bake rye in all ovens", "Bake rye in…"])
+def test_worker_reads_the_sentence_of_its_plan_once(language, title):
+    sentence = "Bake rye in all ovens."
+    source = PLAN_FILE_TEXTS[language].typed_source(names=Markdown("`acme/web`"), version="f31fcf2", is_outline=False)
+    copy = f"{SPLIT_TEXTS[language].from_plan()}\n\n```markdown\n{sentence}\n```"
+    context = {
+        "title": "Heat the oven",
+        "text": f"It is cold.\n\n{copy}",
+        "joined_issues": [{"title": "Knead", "text": f"It is lumpy.\n\n{copy}"}],
+        "plan": [{"title": title, "origin": "agent", "text": seal_and_read(f"{sentence}\n\n> {source}", language)}],
+        "pull_requests": [{"title": title}],
+    }
+
+    prompt = render_quoted_part(context)
+
+    assert [prompt.count(text) for text in ("Bake rye", sentence, "It is lumpy.", "f31fcf2")] == [1, 1, 1, 0]
+    assert "### agent\n\nIts whole text is quoted above.\n" in prompt
+
+
+def test_plan_is_shown_if_the_issue_has_a_copy_of_only_a_part():
+    context = {"text": "The plan says:\n\n```markdown\nBake rye.\n```", "plan": [{"text": "Bake rye.\n\nSell it."}]}
+
+    assert render_quoted_part(context).endswith("> Bake rye.\n>\n> Sell it.\n")

@@ -241,7 +241,7 @@ class AgentStage:
             conflicts,
             surroundings.describe_for_agent(),
             await workspace.list_unpublished(get_earlier_unpublished(self._job)),
-            old_failures=await self._tester.list_old_failures(workspace),
+            old_failures=await self._tester.describe_old_failures(workspace),
         )
         self._files.update_attempt(
             before=workspace.commit,

@@ -27,7 +27,7 @@ from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
-from bot.runner.testing.wording import describe_new_failures, join_outputs, list_known_failures, list_names
+from bot.runner.testing.wording import describe_known_failures, describe_new_failures, join_outputs
 from bot.toolchains.suites.conventions import RunReport
 
 
@@ -100,13 +100,13 @@ class WorkTester:
         await (workspace.undo_set_up() if failure else workspace.finish_set_up())
         return failure
 
-    async def list_old_failures(self, workspace: Workspace) -> list[str]:
-        """Return lines that name what is known to fail before the work, and need not pass. Nothing is run."""
+    async def describe_old_failures(self, workspace: Workspace) -> str:
+        """Say what is known to fail before the work and need not pass, and why it fails. Nothing is run."""
         # After a failed test of the merge, what the plan has broken on the base must pass too.
         if self._parts.profile.tests_first or self._job.commits_before_plan:
-            return []
+            return ""
         run = await self._recall_start(workspace, self._find_branch_tip(workspace))
-        return [*list_names(list_known_failures(run))] if run and run.can_be_compared else []
+        return describe_known_failures(run) if run and run.can_be_compared else ""
 
     async def test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool

@@ -1,4 +1,4 @@
-"""Removes from the texts of a prompt what tells an agent nothing: ecos's footers, and repeated titles and criteria."""
+"""Removes from the texts of a prompt what tells an agent nothing: ecos's footers, and all that is repeated."""
 
 import re
 from dataclasses import dataclass, field
@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from markdown_it import MarkdownIt
 from markdown_it.tree import SyntaxTreeNode
 
+from bot.text.criteria import COPIED_PASSAGE
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.hidden_text import QUOTE_MARK
 
@@ -16,6 +17,9 @@ _FOOTER_PATTERNS = (
     # Of a copy of a plan file. The footer of an outline stays, since it says where the rest is.
     rf"> {re.escape(QUOTE_MARK)}\n> A copy of .* ecos never writes the file\.",
     rf"> {re.escape(QUOTE_MARK)}\n> Copie de .* ecos n'écrit jamais dans le fichier\.",
+    # Of a copy of a typed sentence or plan.
+    rf"> {re.escape(QUOTE_MARK)}\n> Repositories: .* A copy of a text that was given to ecos, version `\w+`\.",
+    rf"> {re.escape(QUOTE_MARK)}\n> Dépôts\s: .* Une copie d.un texte confié à ecos, version `\w+`\.",
     # Of all that ecos writes with a person's token.
     r"<sub>Written by ecos, a tool that runs with this account\.</sub>",
     r"<sub>Écrit par ecos, un outil qui utilise ce compte\.</sub>",
@@ -37,6 +41,12 @@ class NoiseFilter:
 
     shown_titles: set[str] = field(default_factory=set)
     _shown_criteria: set[str] = field(default_factory=set)
+    _shown_copies: set[str] = field(default_factory=set)
+    """The words of the passages that a split has copied from the plan into an issue."""
+
+    def is_copied_above(self, description: str) -> bool:
+        """Return whether an earlier description had a copy of all of ``description``, as of a plan of one sentence."""
+        return _normalize_words(description) in self._shown_copies
 
     def filter_title(self, title: str, description: str) -> str:
         """Return ``title``, or nothing if ``description`` begins with it."""
@@ -44,8 +54,8 @@ class NoiseFilter:
         return "" if _begins_with_title(description, title) else title
 
     def filter_description(self, description: str) -> str:
-        """Return ``description`` without footers, and without the criteria that an earlier description had."""
-        lines = remove_footers(description).split("\n")
+        """Return ``description`` without footers, and without the criteria and passages that an earlier one had."""
+        lines = COPIED_PASSAGE.sub(self._filter_copy, remove_footers(description)).split("\n")
         document = SyntaxTreeNode(MarkdownIt("commonmark").parse("\n".join(lines)))
         repeated_lines = set[int]()
         criteria = set[str]()
@@ -61,6 +71,14 @@ class NoiseFilter:
         kept_lines = (line for number, line in enumerate(lines) if number not in repeated_lines)
         return "\n".join(kept_lines).rstrip()
 
+    def _filter_copy(self, copy: re.Match[str]) -> str:
+        words = _normalize_words(copy["text"])
+        if not words:
+            return copy[0]
+        is_repeated = words in self._shown_copies
+        self._shown_copies.add(words)
+        return "" if is_repeated else copy[0]
+
 
 def remove_footers(text: str) -> str:
     """Return ``text`` without the footers that ecos adds on GitHub, and with Unix line ends."""
@@ -69,12 +87,15 @@ def remove_footers(text: str) -> str:
 
 
 def _begins_with_title(description: str, title: str) -> bool:
-    """Return whether the first line is the title as a heading, or quotes it as a split quotes a line of the plan."""
+    """Return whether the first line has the title: as a heading, as its sentence, or as a quoted line of the plan."""
     first_line = description.partition("\n")[0]
     heading = first_line.lstrip("#")
+    # The title of a typed sentence lacks its full stop, and that of a long one its end.
+    if title.endswith("…") and _normalize_words(first_line).startswith(_normalize_words(title[:-1])):
+        return True
     # A plan's line may begin with its repository, as in "web: Show the total".
     quoted_lines = (words for span in first_line.split("`")[1::2] for words in (span, span.partition(": ")[2]))
-    return _normalize_words(title) in map(_normalize_words, (heading, *quoted_lines))
+    return _normalize_words(title) in map(_normalize_words, (heading, first_line.rstrip(" .:"), *quoted_lines))
 
 
 def _is_list_of_criteria(node: SyntaxTreeNode) -> bool:

@@ -9,6 +9,10 @@ from bot.runner.testing.results import SuiteRun
 
 MAX_LISTED_NAMES = 50
 _MAX_NAME_CHARACTERS = 300
+_OLD_TESTS_CHARACTERS = 2_400
+"""How much output explains the tests that already fail. All commands that name such tests share it."""
+_OLD_COMMAND_CHARACTERS = 300
+"""How much output explains a command that already fails and names no test, such as a linter."""
 
 
 def list_names(names: Sequence[str]) -> Iterator[str]:
@@ -47,7 +51,27 @@ def join_outputs(failures: Sequence[NewFailure]) -> str:
     return "\n".join(f"=== {failure.run.label}\n{failure.run.output}" for failure in failures)
 
 
-def list_known_failures(run: SuiteRun) -> list[str]:
+def describe_known_failures(run: SuiteRun) -> str:
+    """Return what an agent reads of the failures in ``run``: their names, then the end of each output."""
+    lines = [*list_names(_list_known_failures(run))]
+    suite_count = sum(failed.names_its_failures for failed in run.failed_commands)
+    for failed in run.failed_commands:
+        max_characters = _OLD_TESTS_CHARACTERS // suite_count if failed.names_its_failures else _OLD_COMMAND_CHARACTERS
+        if tail := take_last_lines(failed.output, max_characters):
+            lines += ("", f"The output of `{failed.label}` ends with:", tail)
+    return "\n".join(lines)
+
+
+def take_last_lines(output: str, max_characters: int) -> str:
+    """Return the last whole lines of ``output`` that fit ``max_characters``, or else the end of its last line."""
+    output = output.strip("\r\n")
+    if len(output) <= max_characters:
+        return output
+    tail = output[-max_characters:]
+    return tail.partition("\n")[2] or tail
+
+
+def _list_known_failures(run: SuiteRun) -> list[str]:
     """List the tests that fail in ``run``, and each failed command that names none."""
     names: list[str] = []
     for failed in run.failed_commands:

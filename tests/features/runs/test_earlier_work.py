@@ -150,3 +150,18 @@ def test_prompt_has_the_work_before_a_persons_step_that_the_issue_waited_for():
     crew.act_and_settle(acts.CloseIssue, "anna", release)
 
     assert "> Adds half()\n" in read_next_prompt(crew, waiting)
+
+
+def test_repair_prompt_has_what_its_own_earlier_agents_said_and_decided():
+    crew = JointHarness()
+    pull = join_next_issue(crew, "DECISION: it rounds down\n\nAdds half()")
+    crew.comment_and_settle("anna", crew.issue, "/ecos repair call it halve")
+    join_next_issue(crew, "Renames half() to halve()")
+    crew.comment_and_settle("anna", crew.issue, "/ecos repair take floats too")
+
+    prompt = render_prompt(AttemptSituation(crew.issue, turn=True), read_next_context(crew, crew.issue))
+
+    assert (
+        f"### Summary of gerivdb/{crew.issue}, agent\n\n> DECISION: it rounds down\n>\n> Adds half()\n\n"
+        f"### Summary of a repair of {pull}, agent\n\n> Renames half() to halve()\n"
+    ) in prompt.partition("## What was said and decided before")[2]

@@ -93,3 +93,17 @@ def test_met_needs_a_line_unless_the_file_has_none(lines, status):
     answer = {"criteria": [{"number": 1, "status": "met", "place": "a.py"}], "findings": []}
     written = read_review_answer(json.dumps(answer), ["It works"], "kilo")
     assert verify_places(written, {"a.py": lines}).criteria[0].status == status
+
+
+def test_reviewer_gets_each_answered_question_before_its_answer():
+    questions = [
+        {"kind": "question", "origin": "agent", "text": "Nobody answered this"},
+        {"kind": "question", "origin": "agent", "text": "Oak or pine?"},
+        {"kind": "answer", "origin": "maintainer", "text": "The first"},
+    ]
+    material = ReviewMaterial(item="shop/api#1", context={"questions": questions}, criteria=["A"], diff="", start="abc")
+
+    prompt = render_review_prompt(material)
+
+    assert "### question, agent\n\n> Oak or pine?\n\n### answer, maintainer\n\n> The first\n" in prompt
+    assert "Nobody answered this" not in prompt

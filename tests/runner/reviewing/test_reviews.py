@@ -342,3 +342,19 @@ async def test_work_that_has_resolved_a_conflict_keeps_the_branch_during_its_rev
         hangs.unlink()
         await work.finish(attempt, running)
         assert (work.read_published_files(), work.count_runs()) == ({"table.txt": "real"}, (3, 3))
+
+
+async def test_reviewer_gets_the_authors_choices_and_no_output_of_what_fails_on_the_base(tmp_path):
+    async with open_machine(tmp_path, shop("api")) as machine:
+        work = ReviewedWork(machine)
+        work.lab.open("api", "Add a table")
+        summary = r"Trust me.\n\nDECISION: oak, since it lasts\n\nCHANGED TESTS: a table has four legs\n"
+        find_file = r"""$(sed -n 's/^Write it to the file `\(.*\)`.*/\1/p' "$prompt")"""
+        work.script([f"""echo oak > table.txt; printf '{summary}' > "{find_file}" """], [SOUND])
+        machine.configure(test=(("sh", "-c", "printf 'stable %s' legs"), ("sh", "-c", "printf 'old %s' lint; exit 1")))
+
+        await work.publish()
+
+        (prompt,) = work.list_prompts("reviewer")
+        assert "> DECISION: oak, since it lasts\n> CHANGED TESTS: a table has four legs\n" in prompt
+        assert [words in prompt for words in ("stable legs", "old lint", "Trust me")] == [True, False, False]

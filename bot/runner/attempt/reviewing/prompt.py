@@ -1,11 +1,10 @@
-"""Renders the prompt of a reviewer. It has nothing of the author's summary, and each line of others is quoted."""
+"""Renders the prompt of a reviewer. Of the author's summary it has only the choices, and others' lines are quoted."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from bot.features.claims.tools.arguments import ContextReport
 from bot.record.proof import (
-    MAX_TEST_OUTPUT_CHARS,
     BaseComparison,
     CommitProof,
     CriterionStatus,
@@ -15,12 +14,14 @@ from bot.record.proof import (
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner.prompts.task import format_block_quote, render_vouched_context
+from bot.runner.testing.wording import take_last_lines
 from bot.vocabulary import Language
 
 DIFF_FILE = f"{INPUT_FOLDER}/change.diff"
 MAX_QUOTED_DIFF_CHARS = 30_000
 """A longer diff is only in ``DIFF_FILE``."""
 MAX_QUOTED_ANSWER_CHARS = 20_000
+MAX_QUOTED_OUTPUT_CHARS = 600
 
 _TASK_TEMPLATE = """\
 # Review the work on {item}
@@ -49,7 +50,8 @@ Do not repair the work. Nobody can answer questions.
    - a regression: for each removed or changed line, ask what it did before, and try whether that still works.
      Mind defaults, order, types of errors, changed arguments, and state that outlives a call;
    - tests that were deleted, skipped or loosened although the issue does not change that behaviour, and tests that
-     the issue asks for but that cannot fail;
+     the issue asks for but that cannot fail. An issue that asks to make tests pass allows the correction of an
+     expectation, if that was what was wrong;
    - lost data, a leaked secret, an injection, or a check that is gone.
 5. Confirm each suspicion before you report it, best with an input that shows it. `git show {start}:PATH` has a file
    as it was before.
@@ -114,6 +116,11 @@ _EARLIER_REVIEW_SECTION = """\
 It had the complaints below, and the author has had a round to answer. Review all of the work as it is now, and repeat
 a complaint only if you find that it holds.
 """
+_CHOICES_SECTION = """\
+## The author's choices
+
+The author says that it has chosen this where the issue left room. These are claims to check, and no evidence.
+"""
 _OBJECTION_REMARK = "The author objects. That is a claim to check against the issue and the code, and no evidence:\n"
 _CORRECTION_SECTION = """\
 ## Correct your answer
@@ -136,6 +143,10 @@ class ReviewMaterial:
     tests: str = ""
     """The command that runs the tests."""
     proof: CommitProof | None = None
+    passing_output: str = ""
+    """What the commands wrote that pass. The others fail on the base too, so their output says nothing of the work."""
+    choices: Sequence[str] = ()
+    """The author's decisions, and its reason for changing tests."""
     siblings: Sequence[SiblingNote] = ()
     is_set_up: bool = True
     reset_files: Sequence[str] = ()
@@ -157,7 +168,7 @@ def render_review_prompt(material: ReviewMaterial) -> str:
     return "\n".join(
         (
             task,
-            *render_vouched_context(material.context),
+            *render_vouched_context(material.context, with_questions=True),
             "## The criteria\n",
             format_block_quote("\n".join(criteria)),
             *_render_tests_section(material),
@@ -215,9 +226,9 @@ def _render_tests_section(material: ReviewMaterial) -> Iterator[str]:
             yield "The run had no test.\n"
         if check.adds_no_test:
             yield "The newest commit changes code and adds no test.\n"
-    if proof.test_output:
-        yield "The end of the output:\n"
-        yield format_block_quote(proof.test_output[-MAX_TEST_OUTPUT_CHARS:])
+    if tail := take_last_lines(material.passing_output, MAX_QUOTED_OUTPUT_CHARS):
+        yield "The output of the commands that pass ends with:\n"
+        yield format_block_quote(tail)
 
 
 def _render_names(remark: str, names: Sequence[str], name_count: int = 0) -> Iterator[str]:
@@ -234,6 +245,9 @@ def _render_change_sections(material: ReviewMaterial) -> Iterator[str]:
     if material.reset_files:
         yield _RESET_FILES_SECTION
         yield format_block_quote("\n".join(material.reset_files))
+    if material.choices:
+        yield _CHOICES_SECTION
+        yield format_block_quote("\n".join(material.choices))
     if review := material.first_review:
         yield _EARLIER_REVIEW_SECTION
         yield from map(format_block_quote, list_complaints(review))
