@@ -1,7 +1,9 @@
 # The profiles that come with ecos. docs/reference/profiles.md says which of them were run.
+# No agent may wait for a person, or end its turn to be woken later. unattended.py sees to that for Kilo and OpenCode.
 claude:
   # On Windows, its shell may be the tool PowerShell. acceptEdits covers only the workspace and the added folders.
   command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, acceptEdits,
+            --disallowedTools, AskUserQuestion, EnterPlanMode, ExitPlanMode, ScheduleWakeup, CronCreate,
             --allowedTools, Bash, PowerShell, --add-dir, "{files}", --add-dir, "{sibling}", --max-budget-usd, "{dollars}"]
   output: claude
   variables: [ANTHROPIC_API_KEY, ANTHROPIC_AUTH_TOKEN, ANTHROPIC_BASE_URL, ANTHROPIC_MODEL,
@@ -9,11 +11,15 @@ claude:
   silence: 15m # it is silent while one of its commands runs
 
 codex:
-  # The settings let its commands find ecos, which a login shell drops from PATH, reach it, and see ECOS_TOKEN.
-  # Without the last one, it says "Reconnecting" for ever when the gateway is down, and so is never silent.
-  command: [codex, exec, --json, --sandbox, workspace-write, -c, allow_login_shell=false,
-            -c, sandbox_workspace_write.network_access=true,
+  command: [codex, exec, --json, --sandbox, workspace-write,
+            # Its commands must find ecos, which a login shell drops from PATH, reach it, and see ECOS_TOKEN.
+            -c, allow_login_shell=false, -c, sandbox_workspace_write.network_access=true,
             -c, shell_environment_policy.ignore_default_excludes=true,
+            # On Windows it is read-only until a sandbox is chosen. Unlike windows.sandbox, this yields to the user's choice.
+            -c, features.experimental_windows_sandbox=true,
+            # With these tools it asks a question, and sleeps until the answer comes.
+            -c, tools.experimental_request_user_input.enabled=false, -c, features.sleep_tool=false,
+            # It would say "Reconnecting" for ever when the gateway is down, and so never be silent.
             -c, features.unbounded_connection_retries=false, "-"]
   output: codex
   variables: [CODEX_API_KEY, CODEX_HOME, OPENAI_API_KEY, OPENAI_BASE_URL]
@@ -53,7 +59,8 @@ goose:
               GOOSE_PROVIDER, GOOSE_MODEL, GOOSE_DISABLE_KEYRING, GOOSE_TELEMETRY_OFF]
 
 qwen:
-  command: [qwen, --acp]
+  # Its plan mode tells the model to interview the user. The results of a subagent and of a monitor come in a later turn.
+  command: [qwen, --acp, "--exclude-tools=ask_user_question,enter_plan_mode,loop_wakeup,cron_create,agent,monitor"]
   acp: true
   variables: [OPENAI_API_KEY, OPENAI_BASE_URL, OPENAI_MODEL]
 

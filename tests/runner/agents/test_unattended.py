@@ -63,3 +63,17 @@ def test_own_rules_in_the_same_variable_stay_before_the_denials(tmp_path, variab
 def test_container_gets_the_variables_that_turn_the_tools_off(tmp_path):
     job = build_job(tmp_path, {"wrapper": ["docker", "run", "-e", "{variable}", "image"]})
     assert {"KILO_PERMISSION", "KILO_CLIENT"} <= set(job.build_agent_command())
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("claude", "--disallowedTools AskUserQuestion EnterPlanMode ExitPlanMode"),
+        ("copilot", "--no-ask-user"),
+        ("mini", "--yolo --exit-immediately"),
+        ("codex", "-c features.experimental_windows_sandbox=true"),
+    ],
+)
+def test_shipped_profile_has_the_options_that_no_real_agent_tests(tmp_path, name, words):
+    command = build_job(tmp_path, {"arguments": ["--model", "mine"]}, name=name).build_agent_command()
+    assert words in " ".join(command)
