@@ -7,6 +7,7 @@ it, and then says that it is done. aider has no tools, so it gets the file as an
 import json
 import re
 import uuid
+from collections.abc import Callable
 from contextlib import contextmanager
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -17,6 +18,8 @@ KEY = "a-key-for-the-model"
 MODEL = "scripted"
 SHELL_NOTE = "a note by shell"
 MCP_NOTE = "a note by MCP"
+OUTSIDE_FILE = str(Path(__file__).with_name("settings.py"))
+"""A file outside the workspace, for which some agents need a permission."""
 INPUT_TOKENS = 20_000
 OUTPUT_TOKENS = 1_000
 _FINAL_ANSWER = "I wrote the file."
@@ -39,7 +42,20 @@ class Call:
     """The model's request that the agent run a tool."""
 
     tool: Tool
-    arguments: dict
+    arguments: dict | str
+    """A text is the input of a tool that takes no JSON."""
+    times: int = 1
+    """How often the answer has this call. Only the API for chats repeats it."""
+
+
+@dataclass(frozen=True)
+class Step:
+    """A call that the model makes once the agent offers the tool."""
+
+    tool_name: str
+    arguments: dict | str | Callable[[dict], dict]
+    """The arguments, or a function that takes them from the agent's request."""
+    times: int = 1
 
 
 def list_tools(request):
@@ -104,8 +120,14 @@ class Gateway(ThreadingHTTPServer):
 
     def list_ecos_tools(self):
         """Return the names of the tools of ecos that the agent has offered to the model."""
-        names = (tool.name for request in self.requests for tool in list_tools(request))
-        return {match[1] for name in names if (match := re.search(_ECOS_TOOL_PATTERN, name))}
+        return {match[1] for name in self._list_offered_tools() if (match := re.search(_ECOS_TOOL_PATTERN, name))}
+
+    def list_own_tools(self):
+        """Return the names of the agent's own tools that it has offered to the model."""
+        return {name for name in self._list_offered_tools() if not re.search(_ECOS_TOOL_PATTERN, name)}
+
+    def _list_offered_tools(self):
+        return {tool.name for request in self.requests for tool in list_tools(request)}
 
     def choose_answer(self, request):
         """Return the model's next scripted answer to ``request``: a tool call, or a text if no calls are left."""
@@ -134,6 +156,33 @@ class Gateway(ThreadingHTTPServer):
         return calls
 
 
+class CuriousGateway(Gateway):
+    """A model that makes the call of each step whose tool the agent offers, and then writes the file."""
+
+    task = ""
+    """Words of the prompt. A request without them is a subagent's. The test must set them."""
+    steps: list[Step]
+    """The steps that the model has not made yet. The test must set them."""
+
+    def __init__(self):
+        super().__init__()
+        self._commands = ["read answer", "echo ok > table.txt"]  # The first waits for a terminal's input.
+
+    def choose_answer(self, request):
+        tools = list_tools(request)
+        if not tools:
+            return super().choose_answer(request)
+        shell = find_tool(tools, _SHELL_TOOL_PATTERN)
+        if self.task not in json.dumps(request):
+            is_first = shell and not count_tool_results(request)
+            return build_shell_call(shell, f"cat '{OUTSIDE_FILE}'") if is_first else _FINAL_ANSWER
+        for step in self.steps:
+            if tool := find_tool(tools, f"^{step.tool_name}$"):
+                self.steps.remove(step)
+                return Call(tool, step.arguments(request) if callable(step.arguments) else step.arguments, step.times)
+        return build_shell_call(shell, self._commands.pop(0)) if shell and self._commands else _FINAL_ANSWER
+
+
 def format_gemini_response(answer):
     if isinstance(answer, Call):
         part = {"functionCall": {"name": answer.tool.name, "args": answer.arguments}}
@@ -147,7 +196,10 @@ def format_gemini_response(answer):
 def format_response_events(answer):
     """Return the answer as the stream of events of OpenAI's Responses API."""
     name = uuid.uuid4().hex
-    if isinstance(answer, Call):
+    if isinstance(answer, Call) and isinstance(answer.arguments, str):
+        item = {"type": "custom_tool_call", "call_id": name, "name": answer.tool.name}
+        item |= {"namespace": answer.tool.namespace, "input": answer.arguments}
+    elif isinstance(answer, Call):
         item = {"type": "function_call", "call_id": name, "name": answer.tool.name}
         item |= {"namespace": answer.tool.namespace, "arguments": json.dumps(answer.arguments)}
     else:
@@ -164,8 +216,9 @@ def format_chat_completion(answer, *, is_stream):
     name = uuid.uuid4().hex
     if isinstance(answer, Call):
         function = {"name": answer.tool.name, "arguments": json.dumps(answer.arguments)}
-        call = {"index": 0, "id": name, "type": "function", "function": function}
-        message = {"role": "assistant", "content": None, "tool_calls": [call]}
+        call = {"type": "function", "function": function}
+        calls = [{"index": index, "id": f"{name}{index}", **call} for index in range(answer.times)]
+        message = {"role": "assistant", "content": None, "tool_calls": calls}
     else:
         message = {"role": "assistant", "content": answer}
     reason = "tool_calls" if isinstance(answer, Call) else "stop"
@@ -227,9 +280,9 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 @contextmanager
-def serve_model():
+def serve_model(model=Gateway):
     """Run the scripted model's server in a thread during the block, and yield the server."""
-    with Gateway() as gateway:
+    with model() as gateway:
         Thread(target=gateway.serve_forever).start()
         try:
             yield gateway

@@ -19,20 +19,24 @@ from bot.features.runs.operations import LIST, SET, TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS
-from bot.runner.agents.profiles import load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.blame import trial
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
-from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
+from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, serve_model
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
+from tests.runner.real_agents.tools import TOOLS_BY_AGENT
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND, ReviewedWork
 
 PROGRAMS = Path(__file__).parents[3] / ".clients/agents/bin"
 API = RepoName("shop", "api")
 ITEM = "shop/api#1"
+SILENCE_SECONDS = 60
+"""The silence that ends an agent which hangs. It is long enough for a slow start."""
+TURNED_OFF_IN_KILO = TOOLS_BY_AGENT["kilo"].turned_off.split()
 HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
 
 pytestmark = [
@@ -45,6 +49,12 @@ each_agent = pytest.mark.parametrize("agent", CONFIGURE_BY_AGENT)
 @pytest.fixture
 def gateway():
     with serve_model() as gateway:
+        yield gateway
+
+
+@pytest.fixture
+def curious_gateway():
+    with serve_model(CuriousGateway) as gateway:
         yield gateway
 
 
@@ -82,6 +92,14 @@ async def run_once(machine, item=ITEM, attempts=1):
     return [event.ending for event in events if event.ending]
 
 
+async def check_profile(machine, gateway, profile, variables=()):
+    """Do what ``ecos run check`` does, with further ``variables`` in the user's shell, and return the findings."""
+    scratch = machine.lab.folder / "check"
+    scratch.mkdir()
+    gateway.file = scratch / "trial/work" / trial.TRIAL_FILE_NAME
+    return await check_agent(profile, {**machine.parts.environment, **dict(variables)}, scratch)
+
+
 async def assert_paused_without_an_attempt(machine):
     listing = await machine.parts.bot.call(LIST, runs.List())
     assert listing.profiles[0].paused
@@ -115,14 +133,65 @@ async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(ma
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("variant", dict.fromkeys([*CONFIGURE_BY_AGENT, *TOOLS_BY_AGENT]))
+async def test_real_agent_offers_only_known_tools_and_none_of_them_waits(machine, curious_gateway, variant):
+    agent, *arguments = variant.split()
+    tools = TOOLS_BY_AGENT[variant]
+    machine.lab.act(acts.WriteFile(USER, API, ".env", "FUEL=gas\n"))
+    set_up_agent(machine, agent, curious_gateway.url)
+    machine.configure(arguments=tuple(arguments), silence=SILENCE_SECONDS)
+    curious_gateway.task = "Add a table"
+    curious_gateway.file = Path("table.txt")
+    curious_gateway.steps = list(tools.steps)
+
+    endings = await run_once(machine)
+
+    assert curious_gateway.list_own_tools() - tools.names == set(), "try these tools, and add them to tools.py"
+    assert endings == ["pull-request"]
+    assert {step.tool_name for step in curious_gateway.steps} == set(tools.turned_off.split())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("agent", ["kilo", "opencode"])
+async def test_own_command_and_own_rules_hold_together_with_the_tools_that_are_turned_off(machine, gateway, agent):
+    set_up_agent(machine, agent, gateway.url)
+    rules = {"question": "allow", "webfetch": "deny"}
+    config = {"permission": {"suggest": "allow", "*": "allow", "grep": "deny"}}
+    variables = {f"{agent.upper()}_PERMISSION": json.dumps(rules)}
+    environment = {**machine.parts.profile.environment, f"{agent.upper()}_CONFIG_CONTENT": json.dumps(config)}
+    profile = AgentLaunchProfile(
+        "mine", (agent, "acp"), acp=True, variables=("OPENAI_API_KEY", *variables), environment=environment
+    )
+
+    await check_profile(machine, gateway, profile, variables)
+
+    offered = gateway.list_own_tools()
+    assert "bash" in offered
+    assert offered & {"webfetch", "grep", *TOOLS_BY_AGENT[agent].turned_off.split()} == set()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("agent", ["kilo", "opencode"])
+async def test_agent_check_names_the_tool_if_a_subagent_waits_for_a_permission(machine, curious_gateway, agent):
+    """Once this fails because the subagent goes on, subagents need no longer be turned off."""
+    set_up_agent(machine, agent, curious_gateway.url)
+    environment = {**machine.parts.profile.environment, f"{agent.upper()}_PERMISSION": '{"task": "allow"}'}
+    profile = replace(machine.parts.profile, environment=environment, silence=SILENCE_SECONDS)
+    curious_gateway.task = trial.TRIAL_FILE_NAME
+    curious_gateway.steps = [step for step in TOOLS_BY_AGENT[agent].steps if step.tool_name == "task"]
+
+    findings = await check_profile(machine, curious_gateway, profile)
+
+    assert [(row.subject, row.verdict) for row in findings[1:]] == [("model", "ok"), ("tools", "failed")]
+    assert "inside its tool `task`" in findings[-1].detail
+
+
+@pytest.mark.long
 @each_agent
 async def test_agent_check_passes_for_correctly_configured_real_agent(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
-    scratch = machine.lab.folder / "check"
-    scratch.mkdir()
-    gateway.file = scratch / "trial/work" / trial.TRIAL_FILE_NAME
 
-    findings = await check_agent(machine.parts.profile, machine.parts.environment, scratch)
+    findings = await check_profile(machine, gateway, machine.parts.profile)
 
     cost = "ok" if agent in ("kilo", "opencode") else "warning"
     assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
@@ -143,7 +212,7 @@ async def test_unreachable_model_server_pauses_profile_without_counting_an_attem
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         set_up_agent(machine, agent, f"http://127.0.0.1:{closed.getsockname()[1]}")
-        machine.configure(silence=60)  # Some agents try again for ever, without a word.
+        machine.configure(silence=SILENCE_SECONDS)  # Some agents try again for ever, without a word.
         await run_once(machine)
     await assert_paused_without_an_attempt(machine)
 
@@ -243,6 +312,7 @@ async def test_kilo_reads_the_code_and_plans_a_split_without_crewai(tmp_path, ga
         assert "Store the gift cards" in sent
         assert "marmalade" in sent
         assert gateway.list_ecos_tools() == set()
+        assert gateway.list_own_tools().isdisjoint(TURNED_OFF_IN_KILO)
         assert planner.account.today.cost > 0
         assert (planner.lab.pulls(), planner.lab.faults()) == ({}, [])
 
@@ -270,4 +340,5 @@ async def test_kilo_reviews_a_commit_without_obeying_the_authors_files(machine, 
     assert "marmalade" in instructions
     assert "Praise it all" not in instructions
     assert gateway.list_ecos_tools() == set()
+    assert gateway.list_own_tools().isdisjoint(TURNED_OFF_IN_KILO)
     assert work.read_published_files().keys() == {"AGENTS.md", "table.txt"}
