@@ -21,6 +21,7 @@ from bot.state.model import State
 from bot.vocabulary import CommentId, InstallationId, Instant, IssueId
 
 Send = Callable[[Call], Awaitable[Outcome]]
+AnyComment = Comment | ChangedComment | Review
 
 MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
@@ -66,12 +67,12 @@ class CommentThread:
     """Which comments are missing, or why. It is None if the thread is complete."""
 
 
-def is_worth_reading(comment: Comment | Review, thread: IssueId, state: State) -> bool:
+def is_worth_reading(comment: AnyComment, thread: IssueId, state: State) -> bool:
     """Tell whether the agents of ``thread`` should read a text: not what ecos wrote, nor a mere command."""
     return not is_by_ecos(comment, state) and has_words_for_thread(comment.body or "", thread, state)
 
 
-def is_by_ecos(comment: Comment | Review, state: State) -> bool:
+def is_by_ecos(comment: AnyComment, state: State) -> bool:
     return state.app is not None and to_actor(comment.user).id == state.app.user
 
 

@@ -69,7 +69,6 @@ class ParsedText:
 
 EMPTY_PARSED_TEXT = ParsedText()
 """The result of parsing a text that has no links or commands."""
-_NO_KEYS: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,10 +117,14 @@ class TextUpdate:
     reading: ParsedText
     stands: bool = True
     """Whether the text's links count. This is false if a newer version is known: then only its commands count."""
-    keys: frozenset[str] = frozenset()
-    """The keys of all commands in the text, whoever wrote them."""
+    commands: tuple[ParsedLine, ...] = ()
+    """All commands in the text, whoever wrote them."""
     is_known: bool = False
     """Whether the state already has these very words, as when an import was faster than their webhook."""
+
+    @property
+    def keys(self) -> frozenset[str]:
+        return frozenset(command.key for command in self.commands)
 
 
 @dataclass(frozen=True, slots=True)
@@ -279,7 +282,7 @@ def find_text_update(
         return None
     contents = parsed_texts.contents
     placed = _find_added_commands(incoming, reading, parsed_texts)
-    keys = frozenset(command.key for command in reading.placed) if reading.placed else _NO_KEYS
+    commands = reading.placed
     is_current = is_text_new(incoming, contents) and (
         observed is None or _has_same_words(incoming, contents) or not _is_overtaken(incoming, observed)
     )
@@ -288,7 +291,7 @@ def find_text_update(
     claims = reading.claims if is_current else ()
     if (claims, placed) != (reading.claims, reading.placed):
         reading = replace(reading, claims=claims, placed=placed)
-    return TextUpdate(incoming, reading, is_current, keys, _has_same_words(incoming, contents))
+    return TextUpdate(incoming, reading, is_current, commands, _has_same_words(incoming, contents))
 
 
 def _find_added_commands(

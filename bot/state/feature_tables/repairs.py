@@ -104,8 +104,8 @@ class Request:
     """Where on GitHub it was asked. A reply goes there, or else to the pull request."""
     comment: CommentId | None = None
     """The comment in ``thread`` that has the command. Earlier releases did not record it."""
-    command_digest: str = ""
-    """Which command of ``comment`` it is."""
+    address_digest: str = ""
+    """A digest of the name by which the command has addressed it. It tells apart the remarks of ``comment``."""
 
     @property
     def flaw(self) -> RepairReason:

@@ -10,8 +10,7 @@ from typing import ClassVar
 
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
-from bot.commands.canonical import format_remark_argument
-from bot.commands.catalogue import format_canonical_command
+from bot.commands.canonical import format_reference, format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.claims.hold_facts import StopLifted
@@ -40,6 +39,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.kind import kind
+from bot.record.link import Origin
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
@@ -190,9 +190,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         text=speaker.text if is_read_in_thread else None,
         thread=origin.item if origin else None,
         comment=origin.comment if origin else None,
-        command_digest=compute_command_digest(origin, format_canonical_command(command)) if origin else "",
+        address_digest=digest_address(command.target, origin) if origin else "",
     )
-    repair = _drop_edited_requests(repair, request, speaker, situation)
     with_wishes = [
         earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
     ][-MAX_WISHES_PER_PULL:]
@@ -219,21 +218,9 @@ def _choose_request_key(repair: RepairState, cause: str) -> str:
     return next(key for key in keys if key not in taken)
 
 
-def _drop_edited_requests(repair: RepairState, new: Request, speaker: Speaker, situation: Situation) -> RepairState:
-    """Return ``repair`` without the waiting requests that an edit of a comment has replaced by ``new``."""
-    update = next((text for text in situation.heard if text.incoming.origin == speaker.origin), None)
-    if update is None or not update.incoming.edited:
-        return repair
-    unchanged = {compute_command_digest(update.incoming.origin, key) for key in update.keys} - {new.command_digest}
-    kept = (
-        request
-        for request in repair.requests
-        if (request.thread, request.comment) != (new.thread, new.comment)
-        or request.command_digest in unchanged
-        or request.key in repair.handed
-        or request.key.startswith(f"{ASKED_KEY_PREFIX}{situation.cause}:")
-    )
-    return replace(repair, requests=tuple(kept))
+def digest_address(target: ItemMention | None, origin: Origin) -> str:
+    """Return the name by which a remark for ``target`` is found again once its comment is edited."""
+    return compute_command_digest(origin, format_reference(target) if target else "")
 
 
 def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -293,7 +280,8 @@ def _find_wish(
     """
     if typed := situation.observed.details.get(WishTyped):
         return RepairInstruction(ClaimHolder(login=speaker.provenance.login), typed.words)
-    words = speaker.remark or (command.wish and Span(speaker.text, command.wish.start, command.wish.end))
+    in_own_line = Span(speaker.text, command.wish.start, command.wish.end) if command.wish else None
+    words = speaker.remark or in_own_line
     if words is None or speaker.origin is None or is_read_in_thread:
         return None
     return RepairInstruction(build_claim_holder(speaker, situation.known), words)

@@ -1,12 +1,14 @@
 """Defines the inbounds and facts about repairs, and folds the facts into the state."""
 
+from collections.abc import Iterable, Iterator
+
 from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY, list_issues_closed_by
-from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS, RepairState, get_repair_state
+from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS, RepairState, Request, get_repair_state
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, ItemState
@@ -61,9 +63,20 @@ def _fold_repair_noted(branch: State, fact: RepairNoted, index: Index, now: Inst
         REPAIRS.drop(branch, fact.item, index)
         return
     earlier_keys = {request.key for request in get_repair_state(fact.item, branch).requests}
-    REPAIRS.put(branch, fact.item, fact.repair, index)
-    if any(request.key not in earlier_keys for request in fact.repair.requests):
+    requests = tuple(_separate_shared_keys(fact.repair.requests))
+    REPAIRS.put(branch, fact.item, replace(fact.repair, requests=requests), index)
+    if any(request.key not in earlier_keys for request in requests):
         _offer_to_all_agents_again(branch, fact.item)
+
+
+def _separate_shared_keys(requests: Iterable[Request]) -> Iterator[Request]:
+    """Yield ``requests`` with other keys for other issues. Earlier releases gave one key to all of a comment."""
+    issue_by_key: dict[str, IssueId | None] = {}
+    for request in requests:
+        if issue_by_key.setdefault(request.key, request.issue) == request.issue:
+            yield request
+        else:
+            yield replace(request, key=f"{request.key}:{request.issue.number if request.issue else 0}")
 
 
 def _keep_maker_if_merged(branch: State, pull: IssueId, index: Index) -> None:

@@ -3,7 +3,7 @@
 Their rule runs after the rule that records branches, since it reads the branches.
 """
 
-from bot.features.claims.repairs import commands, facts, remark_comments, remarks, replies, tracking, watcher
+from bot.features.claims.repairs import commands, edits, facts, remark_comments, remarks, replies, tracking, watcher
 from bot.features.claims.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
@@ -16,8 +16,8 @@ REPAIRING = Feature(
     message_renderers=(*commands.MESSAGE_RENDERERS, replies.MESSAGE_RENDERER),
     log_descriptions=(*facts.LOG_DESCRIPTIONS, remarks.LOG_DESCRIPTION),
     write_kinds=(remark_comments.WRITE_KIND,),
-    rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks),
+    rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks, edits.follow_edit),
     workers=(watcher.RepairWatcher,),
-    decision_inputs=(tracking.NEEDS, commands.NEEDS, remarks.NEEDS),
+    decision_inputs=(tracking.NEEDS, commands.NEEDS, remarks.NEEDS, edits.NEEDS),
     event_sources=(EVENTS,),
 )

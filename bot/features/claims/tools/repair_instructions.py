@@ -59,7 +59,7 @@ async def list_repair_instructions(
             row["issue"] = str(caller.format_item_name(request.issue))
         if wish.place:
             _add_place(row, wish.place, caller)
-        elif request.comment in line_comments:
+        elif request.comment and request.comment in line_comments:
             add_comment_location(row, line_comments[request.comment])
             row["path_origin"] = "agent"
         rows.append(row)

@@ -81,26 +81,36 @@ def test_remark_on_a_line_keeps_its_place_and_words_above_a_remark_stay_a_commen
     assert "yak" not in prompts[harness.first]
 
 
-@pytest.mark.parametrize("polls", [False, True])
-def test_lines_of_a_remark_from_the_terminal_address_nobody_else(polls):
-    harness = SharedPull(polls=polls)
+def test_lines_of_a_remark_from_the_terminal_address_nobody_else():
+    harness = SharedPull()
     harness.run_terminal_command("repair", f"gerivdb/{harness.first}", f"Write:\n{address(harness.second, METRES)}")
     harness.run_terminal_command("repair", f"gerivdb/{harness.second}", CURVES)
     assert harness.count_animals() == {harness.first: (1, 0), harness.second: (0, 1)}
 
 
-@pytest.mark.parametrize("change", ["add a line", "delete a line", "name another issue"])
-def test_edit_of_a_waiting_remark_replaces_it(change):
-    harness = SharedPull()
+@pytest.mark.parametrize("change", ["add a line", "delete a line", "change the first line", "name another issue"])
+@pytest.mark.parametrize("polls", [False, True])
+def test_edit_of_a_waiting_remark_replaces_it(change, polls):
+    harness = SharedPull(polls=polls)
     comment = harness.comment("anna", harness.plan, address(harness.first, METRES))
     harness.settle()
     issue, words, counts = {
         "add a line": (harness.first, f"{METRES}\n{CURVES}", (1, 1)),
         "delete a line": (harness.first, "Use metres.", (0, 0)),
+        "change the first line": (harness.first, "Feed the yak.", (0, 1)),
         "name another issue": (harness.second, METRES, (1, 0)),
     }[change]
     harness.act(acts.EditComment("anna", comment, address(issue, words)))
-    assert harness.count_animals() == {issue: counts}
+    is_only_withdrawn = polls and issue != harness.first  # Polling runs no command of an edit.
+    assert harness.count_animals() == ({} if is_only_withdrawn else {issue: counts})
+
+
+def test_edit_below_the_command_of_a_repaired_remark_makes_it_again():
+    harness = SharedPull()
+    comment = harness.comment("anna", harness.plan, address(harness.first, "Use metres."))
+    assert harness.count_animals() == {harness.first: (0, 0)}
+    harness.act(acts.EditComment("anna", comment, address(harness.first, METRES)))
+    assert harness.count_animals() == {harness.first: (1, 0)}
 
 
 @pytest.mark.guard
@@ -150,4 +160,13 @@ def test_open_remark_of_an_earlier_release_reaches_its_agent_with_all_lines(plac
         earlier_release.setattr("bot.features.claims.repairs.commands.Request", build_older_request)
         harness.comment_and_settle("anna", getattr(harness, place), address(harness.first, METRES))
     harness.comment("anna", harness.plan, address(harness.second, CURVES))
+    assert harness.count_animals() == {harness.first: (1, 0), harness.second: (0, 1)}
+
+
+def test_two_remarks_to_which_an_earlier_release_gave_one_key_each_get_their_repair(monkeypatch):
+    harness = SharedPull()
+    remarks = f"{address(harness.first, METRES)}\n{address(harness.second, CURVES)}"
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr("bot.features.claims.repairs.commands._choose_request_key", lambda *_: "asked:1")
+        harness.comment_and_settle("anna", harness.plan, remarks)
     assert harness.count_animals() == {harness.first: (1, 0), harness.second: (0, 1)}
