@@ -41,6 +41,8 @@ class Library:
     repository: str
     """Its name, in the form ``owner/name``."""
     files: ProjectFiles
+    settings: Mapping[str, str] = field(default_factory=dict)
+    """For a link, the texts in which it may name a source: those of ``select_source_files``, and its set-up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,6 +90,8 @@ class LinkRequest:
     setup: Sequence[Command]
     """The set-up commands that the user has accepted."""
     stand_ins: Sequence[StandIn]
+    is_like_pins: bool = False
+    """Whether the installer gets only those sources of the libraries that it will have once the pins have moved."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,6 +124,8 @@ class Link:
     """The commands that run in place of some set-up commands. They leave the project's own build to the link."""
     builds: Mapping[str, Build] = field(default_factory=dict)
     """The build of each package that has an archive. ``commands`` build one that is not at ``locate_build``."""
+    may_lose_sources: bool = False
+    """Whether a library names a source that the project may lack, so that the commands may refuse the link."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.toolchains.project_command import Command
+from bot.toolchains.source_files import SET_UP, select_source_files
 from bot.toolchains.table import find_pins, get_toolchain, is_manifest
 from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, ProjectFiles, StandIn, locate_build
 from tests.toolchains.kits.kit import write_files
@@ -33,15 +34,25 @@ def build_files(texts: Mapping[str, str]) -> ProjectFiles:
     )
 
 
-def read_files(folder: Path) -> ProjectFiles:
+def build_library(name: str, texts: Mapping[str, str], folder: str = "", setup: str = "") -> Library:
+    """Return what the runner reads of a library with the files ``texts``, whose package is in ``folder``."""
+    settings = {SET_UP: setup}
+    while unread := select_source_files(texts, [folder], settings) - settings.keys():
+        settings |= {path: texts[path] for path in sorted(unread)}
+    return Library(f"acme/{name}", build_files(texts), settings)
+
+
+def read_texts(folder: Path) -> dict[str, str]:
     paths = (file.relative_to(folder) for file in folder.rglob("*") if file.is_file())
-    return build_files(
-        {
-            path.as_posix(): (folder / path).read_bytes().decode(errors="replace")
-            for path in paths
-            if path.parts[0] not in (".git", ".venv")
-        }
-    )
+    return {
+        path.as_posix(): (folder / path).read_bytes().decode(errors="replace")
+        for path in paths
+        if path.parts[0] not in (".git", ".venv", "node_modules")
+    }
+
+
+def read_files(folder: Path) -> ProjectFiles:
+    return build_files(read_texts(folder))
 
 
 @dataclass
@@ -94,14 +105,14 @@ class Projects:
         assert result.returncode == 0, result.stdout
         return result.stdout
 
-    def link(self, setup: Sequence[Command], siblings: Sequence[str] = ("numbers",)) -> None:
+    def link(self, setup: Sequence[Command], siblings: Sequence[str] = ("numbers",), *, is_like_pins=False) -> None:
         files = read_files(self.app)
         stand_ins = []
         for name in siblings:
-            library = Library(f"acme/{name}", read_files(self.folder / name))
+            library = build_library(name, read_texts(self.folder / name))
             stand_ins += (StandIn(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library))
         toolchain = get_toolchain(stand_ins[0].pin.toolchain)
-        link = toolchain.plan_link(LinkRequest(self.app, files, setup, stand_ins))
+        link = toolchain.plan_link(LinkRequest(self.app, files, setup, stand_ins, is_like_pins))
         write_files(self.app, link.files)
         self.variables = link.variables
         self.check(*setup, *link.commands)

@@ -12,6 +12,7 @@ from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
 from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, ProjectFiles, StandIn
 from tests.toolchains.kits.kit import Kit, write_files
+from tests.toolchains.python_harness import build_library, read_texts
 
 HOST = "git.example.test"
 """The host of the repositories. It is never asked, since git rewrites its addresses to folders."""
@@ -77,7 +78,8 @@ class Workbench:
         return ProjectFiles(names, texts, submodules)
 
     def read_library(self, name: str) -> Library:
-        return Library(f"acme/{name}", self.read_files(self.locate(name)))
+        settings = build_library(name, read_texts(self.locate(name))).settings
+        return Library(f"acme/{name}", self.read_files(self.locate(name)), settings)
 
     def find_pins(self, name: str = "lib") -> list[Pin]:
         return find_pins(self.read_files(self.locate("app")), self.read_library(name))

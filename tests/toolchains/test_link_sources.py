@@ -1,90 +1,326 @@
-"""Which links are refused, since a dependency of the library would lose its source."""
+"""Which sources a library names, and which links are refused since a new dependency would lose its source."""
 
+import json
 from pathlib import PurePath
 
 import pytest
 
+from bot.toolchains.node import link_sources as node_sources
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
+from bot.toolchains.python import named_sources as python_sources
+from bot.toolchains.python.build_requirements import list_unusual_build_requirements
+from bot.toolchains.python.link_sources import list_index_options, plan_sources
+from bot.toolchains.source_files import format_set_up
+from bot.toolchains.sources import NAMESAKE_WARNING, Source, may_lose_any
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain
-from bot.toolchains.toolchain import Library, Link, LinkRequest, StandIn
+from bot.toolchains.toolchain import Link, LinkRequest, Pin, StandIn
+from bot.vocabulary import PinKind
 from tests.toolchains.kits import cargo
+from tests.toolchains.kits.go import MODULE, format_module
 from tests.toolchains.kits.npm import format_manifest
-from tests.toolchains.python_harness import COMMIT, build_files
+from tests.toolchains.python_harness import COMMIT, build_files, build_library
 
 GIT = "git+https://git.example.test/acme/base.git"
-BY_RANGE = {"dependencies": {"base": "^1.0.0"}}
+OWN = "https://own.example.test/simple"
+INDEX = {("*", OWN)}
+SCOPE = {("@acme/*", OWN)}
+UNKNOWN = {("*", "")}
+BASE = {("base", "")}
+NONE = set()
+PROJECT = '[project]\nname = "lib"\ndependencies = ["base"]\n'
 
 
-def is_refused(app, library):
-    files = build_files(app)
-    library = Library("acme/lib", build_files(library))
-    pin = find_pins(files, library)[0]
-    request = LinkRequest(PurePath("app"), files, (), [StandIn(pin, library, PurePath("lib"), COMMIT)])
-    commands = get_toolchain(pin.toolchain).plan_link(request).commands
-    return any("it would get base from the registry" in command[-1] for command in commands)
+def build_stand_in(texts, folder="", setup="", kind=PinKind.RELEASE):
+    library = build_library("lib", texts, folder, setup)
+    return StandIn(Pin("", "lib", kind, folder=folder), library, PurePath("lib"), COMMIT)
+
+
+def describe(sources):
+    return {(source.packages, source.address) for source in sources}
+
+
+def list_for_python(texts, **options):
+    return describe(python_sources.list_named_sources(build_stand_in(texts, **options), {"lib", "linked"}))
+
+
+def list_for_node(texts, **options):
+    return describe(node_sources.list_named_sources(build_stand_in(texts, **options)))
 
 
 @pytest.mark.parametrize(
-    ("fields", "refused"),
+    ("path", "text", "sources"),
     [
-        ({"dependencies": {"base": "workspace:*"}}, True),
-        (BY_RANGE | {"workspaces": ["packages/*"]}, True),
-        (BY_RANGE | {"overrides": {"base@1": GIT}}, True),
-        (BY_RANGE | {"resolutions": {"**/base": GIT}}, True),
-        (BY_RANGE | {"pnpm": {"overrides": {"base": "link:../base"}}}, True),
-        ({"peerDependencies": {"base": "*"}, "devDependencies": {"base": GIT}}, True),
-        (BY_RANGE, False),
-        (BY_RANGE | {"overrides": {"base": "1.2.0"}}, False),
-        (BY_RANGE | {"workspaces": ["packages/*"], "bundleDependencies": ["base"]}, False),
-        ({"dependencies": {"base": GIT}}, False),
-        ({"devDependencies": {"base": "workspace:*"}}, False),
+        ("requirements.txt", f"--index-url {OWN}/\nbase\n", INDEX),
+        ("requirements.txt", f"-i{OWN}", INDEX),
+        ("requirements.txt", "\ufeff-i https://ada:secret@own.example.test/simple", INDEX),
+        ("requirements.txt", f"--extra-index-url \\\r\n  {OWN}", INDEX),
+        ("requirements.txt", "--extra-index-url ${INDEX}", UNKNOWN),
+        ("requirements.txt", f"--extra {OWN}", UNKNOWN),
+        ("requirements.txt", "-f wheels", UNKNOWN),
+        ("requirements.txt", "-fwheels", UNKNOWN),
+        ("requirements.txt", f"--find-links={OWN}", UNKNOWN),
+        ("requirements.txt", "--no-index", UNKNOWN),
+        ("requirements.txt", "-r ../shared/requirements-all.txt", UNKNOWN),
+        ("requirements.txt", "-c https://own.example.test/requirements.txt", UNKNOWN),
+        ("requirements.txt", f"other==1\n-e {GIT}#egg=Base\n", BASE),
+        ("requirements.txt", f"{GIT}@main\n", UNKNOWN),
+        ("requirements.txt", "wheels/base-1.0-py3-none-any.whl", BASE),
+        ("requirements.txt", "https://own.example.test/base.tar.gz", UNKNOWN),
+        ("requirements.txt", "-e ../base", UNKNOWN),
+        ("requirements.txt", "vendor/base", UNKNOWN),
+        ("requirements/all.txt", "base[fast] @ https://files.example.test/base.zip\n", BASE),
+        ("deps.pip", f"--index-url={OWN}", INDEX),
+        ("ci/lowest.txt", f"-i {OWN}", INDEX),
+        ("backend/constraints.txt", f"-i {OWN}", INDEX),
+        ("pip.conf", f"[global]\nindex-url = {OWN}", INDEX),
+        (".pip/pip.ini", f"[global]\nextra_index_url =\n  {OWN}", INDEX | UNKNOWN),
+        ("setup.cfg", f"[easy_install]\nindex_url = {OWN}", INDEX),
+        ("setup.py", f"setup(dependency_links=['{OWN}'])", UNKNOWN),
+        ("tox.ini", f"[testenv]\nsetenv =\n  PIP_EXTRA_INDEX_URL = {OWN}", INDEX),
+        ("tox.ini", f"[testenv]\ninstall_command = pip install -i {OWN} {{packages}}", INDEX),
+        ("tox.ini", f"[testenv]\ndeps =\n  -i {OWN}", INDEX),
+        ("noxfile.py", f'session.install("-i", "{OWN}", ".")', INDEX),
+        ("Makefile", "all:\n\tpip install -f wheels .", UNKNOWN),
+        ("Dockerfile", f"ENV UV_DEFAULT_INDEX={OWN}", INDEX),
+        (".github/workflows/ci.yml", f"- run: uv sync --index {OWN}", INDEX),
+        ("environment.yml", f"dependencies:\n- pip:\n  - --extra-index-url {OWN}", INDEX),
+        ("uv.toml", f'[[index]]\nurl = "{OWN}"', INDEX),
+        ("uv.toml", f'[[index]]\nurl = "{OWN}"\nformat = "flat"', UNKNOWN),
+        ("uv.toml", '[[index]]\nurl = "./index"', UNKNOWN),
+        ("uv.toml", f'[pip]\nindex-url = "{OWN}"', INDEX),
+        ("pyproject.toml", f'[tool.uv]\nextra-index-url = [\n  "{OWN}",\n]', INDEX),
+        ("pyproject.toml", '[tool.uv]\nfind-links = ["wheels"]', UNKNOWN),
+        ("pyproject.toml", f'[tool.uv]\nconstraint-dependencies = ["base @ {GIT}"]', BASE),
+        ("pyproject.toml", "[tool.uv.sources]\nbase = { workspace = true }", BASE),
+        ("pyproject.toml", f'[[tool.poetry.source]]\nname = "own"\nurl = "{OWN}"', INDEX),
+        (
+            "pyproject.toml",
+            '[tool.poetry.group.x.dependencies]\nbase = { source = "own" }\nb = { version = "1" }',
+            BASE,
+        ),
+        ("pyproject.toml", f'[[tool.pdm.source]]\nurl = "{OWN}"', INDEX),
+        ("pyproject.toml", f'[tool.pdm.dev-dependencies]\ndev = ["base@{GIT}"]', BASE),
+        ("pyproject.toml", f'[tool.pdm.resolution.overrides]\nbase = "{OWN}/base.whl"', BASE),
+        ("pyproject.toml", f'[tool.hatch.envs.default.env-vars]\nPIP_INDEX_URL = "{OWN}"', INDEX),
+        ("pdm.toml", f'[pypi.own]\nurl = "{OWN}"', INDEX),
+        ("Pipfile", f'[[source]]\nurl = "{OWN}"\n[packages]\nbase = {{ path = "base" }}', INDEX | BASE),
+        ("Pipfile.lock", json.dumps({"_meta": {"sources": [{"url": OWN}]}}), INDEX),
+        ("uv.lock", f'[[package]]\nname = "other"\nsource = {{ registry = "{OWN}" }}', INDEX),
+        ("uv.lock", '[[package]]\nname = "base"\nsource = { git = "x" }', BASE),
+        ("poetry.lock", f'[[package]]\nname = "a"\n[package.source]\ntype = "legacy"\nurl = "{OWN}"', INDEX),
+        ("pylock.toml", f'[[packages]]\nname = "a"\nindex = "{OWN}"', INDEX),
+        ("requirements.txt", f"# -i {OWN}\n-e .[dev]\n.\n--pre\nbase>=1 \\\n  --hash=sha256:00\n", NONE),
+        (
+            "requirements.txt",
+            "git+https://git.example.test/acme/linked.git@feature/x\n-e ../linked\n",
+            {("linked", "")},
+        ),
+        ("notes.txt", "- see https://example.test/a\n-----\nhttps://example.test/b\n", NONE),
+        ("setup.py", "setup(dependency_links=[], url='https://example.test')", NONE),
+        ("Makefile", "all:\n\trm -r -f build\n\tsed -i s/a/b/ x && pip install -e . -r made.txt dist/*.whl", NONE),
+        ("tox.ini", "[testenv]\ndeps = pytest\ncommands = pytest -f\n[flake8]\nignore = E1", NONE),
+        ("uv.toml", f'[[index]]\nurl = "{OWN}"\nexplicit = true', NONE),
+        ("README.txt", f"pip install -i {OWN} lib", NONE),
+        ("examples/requirements.txt", f"base @ {GIT}\n", NONE),
+        ("docs/requirements.txt", f"-i {OWN}\n", NONE),
     ],
 )
-def test_node_link_is_refused_if_only_the_library_redirects_a_new_dependency(fields, refused):
-    library = {"package.json": format_manifest("lib", **fields), "packages/base/package.json": format_manifest("base")}
-
-    assert is_refused({"package.json": format_manifest("app", dependencies={"lib": "1"})}, library) == refused
-    assert not is_refused({"package.json": format_manifest("app", dependencies={"lib": "1", "base": "1"})}, library)
+def test_python_library_names_a_source(path, text, sources):
+    assert list_for_python({"pyproject.toml": PROJECT, path: text}) == sources
 
 
-def test_cargo_link_is_refused_if_only_the_library_patches_a_new_dependency():
-    patch = '[patch.crates-io]\nbase = { path = "base" }'
-    library = {"Cargo.toml": cargo.format_manifest("lib", "1.0.0", 'base = "1"', patch)}
+def test_python_library_names_a_source_in_an_included_file_of_any_name():
+    files = {"tox.ini": "deps = -r{toxinidir}/a/first", "a/first": "-c../b/second.list", "b/second.list": f"-i {OWN}"}
 
-    assert is_refused({"Cargo.toml": cargo.format_manifest("app", "1.0.0", 'lib = "1"')}, library)
-    assert not is_refused({"Cargo.toml": cargo.format_manifest("app", "1.0.0", 'lib = "1"', patch)}, library)
+    assert list_for_python(files) == INDEX
+
+
+def test_python_library_names_the_package_of_its_own_folder():
+    assert list_for_python({"requirements.txt": "-e x/y", "x/y/pyproject.toml": '[project]\nname = "base"'}) == BASE
+
+
+def test_library_names_a_source_above_its_package_but_not_beside_it():
+    files = {"a/uv.toml": f'index-url = "{OWN}"', "a/.npmrc": f"registry={OWN}"}
+
+    assert list_for_python(files, folder="a/lib") == list_for_node(files, folder="a/lib") == INDEX
+    assert list_for_python(files, folder="b/lib") == list_for_node(files, folder="b/lib") == NONE
+
+
+@pytest.mark.parametrize(
+    ("list_sources", "command", "variables", "sources"),
+    [
+        (list_for_python, f".venv/bin/python -m pip install -i {OWN} .", {}, INDEX),
+        (list_for_python, "uv sync", {"UV_INDEX": f"own={OWN}"}, INDEX),
+        (list_for_python, "uv sync --config-file /etc/own.toml", {}, UNKNOWN),
+        (list_for_python, "pip install .", {"PIP_CONFIG_FILE": "own"}, UNKNOWN),
+        (list_for_python, "pip install .", {"PIP_CONSTRAINT": "/home/ada/own.txt"}, UNKNOWN),
+        (list_for_python, "pip install -r /home/ada/own.txt", {}, UNKNOWN),
+        (list_for_python, "pip install ../base", {}, UNKNOWN),
+        (list_for_python, "uv pip install --python ./.venv -e .[dev] pytest", {}, NONE),
+        (list_for_node, f"npm ci --registry {OWN}", {}, INDEX),
+        (list_for_node, f"pnpm install --config.@acme:registry={OWN}", {}, SCOPE),
+        (list_for_node, "npm ci", {"NPM_CONFIG_REGISTRY": OWN}, INDEX),
+        (list_for_node, "npm ci --userconfig own", {}, UNKNOWN),
+        (list_for_node, "npm ci", {}, NONE),
+    ],
+)
+def test_library_names_a_source_in_its_set_up(list_sources, command, variables, sources):
+    setup = format_set_up([ProjectCommand(tuple(command.split()), variables=tuple(variables.items()))])
+
+    assert list_sources({}, setup=setup) == sources
+
+
+def format_npm_lock(name, resolved):
+    return json.dumps({"packages": {f"node_modules/{name}": {"version": "1.0.0", "resolved": resolved}}})
+
+
+@pytest.mark.parametrize(
+    ("path", "content", "sources"),
+    [
+        (".npmrc", f'Registry = "{OWN}/"', INDEX),
+        (".npmrc", f"@acme:registry={OWN}\n//own.example.test/:_authToken=x", SCOPE),
+        (".npmrc", "registry=${OWN}", UNKNOWN),
+        (".yarnrc", f'"@acme:registry" "{OWN}"', SCOPE),
+        (".yarnrc.yml", f"npmRegistryServer: {OWN}", INDEX),
+        (".yarnrc.yml", f"npmScopes:\n  acme:\n    npmRegistryServer: {OWN}\n    npmAuthToken: x", SCOPE),
+        (".yarnrc.yml", "a: &a b\nc: *a", UNKNOWN),
+        ("bunfig.toml", f'[install]\nregistry = {{ url = "{OWN}", token = "x" }}', INDEX),
+        ("bunfig.toml", f'[install.scopes]\nacme = "{OWN}"', SCOPE),
+        ("pnpm-workspace.yaml", f"registries:\n  default: {OWN}\n  '@acme': {OWN}", INDEX | SCOPE),
+        ("pnpm-workspace.yaml", f"overrides:\n  'a@>1>base@<2': {GIT}", BASE),
+        ("pnpm-workspace.yaml", "catalogs:\n  next:\n    base: npm:other@1", BASE),
+        (".pnpmfile.cjs", "", UNKNOWN),
+        ("package-lock.json", format_npm_lock("a", f"{OWN}/a/-/a-1.0.0.tgz"), INDEX),
+        ("package-lock.json", format_npm_lock("@acme/a", f"{OWN}/@acme/a/-/a-1.0.0.tgz"), SCOPE),
+        ("package-lock.json", format_npm_lock("base", f"{GIT}#{COMMIT}"), BASE),
+        ("yarn.lock", f'  resolved "{OWN}/@acme/a/-/a-1.0.0.tgz#00"', SCOPE),
+        ("Dockerfile", f"RUN npm config set registry {OWN}", INDEX),
+        ("package.json", {"dependencies": {"base": "workspace:*"}}, BASE),
+        ("package.json", {"workspaces": ["packages/*"]}, BASE),
+        ("package.json", {"overrides": {"base@1": GIT}}, BASE),
+        ("package.json", {"overrides": {"a": {"base": {".": "npm:other@1"}}}}, BASE),
+        ("package.json", {"overrides": {"base": "$other"}}, BASE),
+        ("package.json", {"resolutions": {"**/@acme/a/base": GIT}}, BASE),
+        ("package.json", {"pnpm": {"overrides": {"base": "link:../base"}}}, BASE),
+        ("package.json", {"pnpm": {"patchedDependencies": {"base@1.0.0": "base.patch"}}}, BASE),
+        ("package.json", {"peerDependencies": {"base": "*"}, "devDependencies": {"base": GIT}}, BASE),
+        ("package.json", {"dependencies": {"base": "^1.0.0"}, "overrides": {"a": "1.2.0", "base": "$base"}}, NONE),
+        ("package.json", {"publishConfig": {"registry": OWN}, "scripts": {"a": f"npm publish --registry {OWN}"}}, NONE),
+        (".npmrc", f"; registry={OWN}\nsave-exact=true\nomit-lockfile-registry-resolved=true", NONE),
+        (".yarnrc.yml", f"npmPublishRegistry: {OWN}", NONE),
+        ("pnpm-workspace.yaml", "# Nothing yet.\n", NONE),
+        (".github/workflows/release.yml", f"registry-url: {OWN} # npm", NONE),
+    ],
+)
+def test_node_library_names_a_source(path, content, sources):
+    text = content if isinstance(content, str) else format_manifest("lib", **content)
+
+    assert list_for_node({path: text, "packages/base/package.json": format_manifest("base")}) == sources
+
+
+def is_refused(app, library, setup=""):
+    files = build_files(app)
+    library = build_library("lib", library, setup=setup)
+    pin = find_pins(files, library)[0]
+    request = LinkRequest(PurePath("app"), files, (), [StandIn(pin, library, PurePath("lib"), COMMIT)])
+    link = get_toolchain(pin.toolchain).plan_link(request)
+    assert link.may_lose_sources == bool(link.commands)
+    return any(NAMESAKE_WARNING in command[-1] for command in link.commands)
+
+
+PATCH = '[patch.crates-io]\nbase = { path = "base" }'
+
+
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [
+        ("Cargo.toml", PATCH),
+        ("Cargo.toml", '[patch.crates-io]\ndeeper = { path = "deeper" }'),
+        ("Cargo.toml", '[replace]\n"base:1.0.0" = { path = "base" }'),
+        (".cargo/config.toml", PATCH),
+        (".cargo/config.toml", '[source.crates-io]\nreplace-with = "own"'),
+        (".cargo/config", 'paths = ["base"]'),
+    ],
+)
+def test_cargo_link_is_refused_if_the_library_has_a_source_of_its_own_and_a_new_dependency(path, text):
+    def build_crate(name, *dependencies, has_source):
+        files = {"Cargo.toml": cargo.format_manifest(name, "1.0.0", *dependencies)}
+        return files | {path: files.get(path, "") + text} if has_source else files
+
+    app = build_crate("app", 'lib = "1"', has_source=False)
+    library = build_crate("lib", 'base = "1"', has_source=True)
+
+    assert is_refused(app, library)
+    assert not is_refused(build_crate("app", 'lib = "1"', has_source=True), library)
+    assert not is_refused(build_crate("app", 'lib = "1"', 'base = "1"', has_source=False), library)
+    assert not is_refused(app, build_crate("lib", has_source=True))
+    assert not is_refused(app, build_crate("lib", 'base = "1"', has_source=False))
+
+
+@pytest.mark.parametrize(
+    ("line", "others", "setup", "refused"),
+    [
+        ("replace example.test/base => ../base", {}, "", True),
+        ("replace example.test/base => example.test/fork v1.0.0", {}, "", True),
+        ("", {"go.work": "replace example.test/base => ./base"}, "", True),
+        ("", {"go.work": "use ./x", "x/go.mod": format_module("example.test/base")}, "", True),
+        ("", {}, f"GOPROXY={OWN} go mod download", True),
+        ("replace example.test/base => example.test/base v1.0.1", {}, "", False),
+        ("replace example.test/unused => ../unused", {}, "", False),
+        ("", {}, "go mod download", False),
+    ],
+)
+def test_go_link_is_refused_if_only_the_library_replaces_a_new_module(line, others, setup, refused):
+    required = "require example.test/base v1.0.0"
+    library = {"go.mod": format_module(MODULE, required, line), **others}
+    app = format_module("example.test/app", f"require {MODULE} v1.0.0")
+
+    assert is_refused({"go.mod": app}, library, setup) == refused
+    assert not is_refused({"go.mod": app + required}, library, setup)
 
 
 @pytest.mark.parametrize(
     ("path", "text", "names"),
     [
-        ("requirements.txt", f"other==1\n-e {GIT}#egg=Acme_Base\n", ["acme-base"]),
-        ("requirements-dev.txt", f"{GIT}@main\n", ["base"]),
-        ("requirements/all.txt", "base[fast] @ https://files.example.test/base.zip\n", ["base"]),
-        ("pyproject.toml", f'[tool.pdm.dev-dependencies]\ndev = ["base@{GIT}"]', ["base"]),
-        (
-            "pyproject.toml",
-            '[tool.poetry.dependencies]\nbase = { source = "own" }\nother = { version = "1" }',
-            ["base"],
-        ),
-        ("requirements.txt", f"# base @ {GIT}\nbase>=1\n", []),
-        ("examples/requirements.txt", f"base @ {GIT}\n", []),
+        ("pyproject.toml", f'[build-system]\nrequires = ["Setuptools>=61", "Base>1", "a @ {GIT}"]', {"base"}),
+        ("pyproject.toml", '[tool.hatch.build.targets.wheel.hooks.custom]\ndependencies = ["base"]', {"base"}),
+        ("setup.cfg", "[options]\nsetup_requires =\n  wheel\n  base\nzip_safe = no", {"base"}),
+        ("setup.py", "setup(setup_requires=['base'])", {"base"}),
+        ("setup.py", "setup(setup_requires=read())", {"what setup_requires names"}),
     ],
 )
-def test_python_library_redirects_a_package_outside_its_wheel(path, text, names):
-    assert list_redirected_packages(build_files({path: text})) == names
+def test_build_of_a_python_library_needs_an_unusual_package(path, text, names):
+    assert list_unusual_build_requirements(build_stand_in({path: text})) == names
+
+
+@pytest.mark.parametrize(
+    ("uses_uv", "kind", "is_kept"),
+    [(True, PinKind.COMMIT, True), (True, PinKind.RELEASE, False), (False, PinKind.COMMIT, False)],
+)
+def test_only_uv_keeps_the_sources_of_a_moved_pin_and_only_of_a_commit(uses_uv, kind, is_kept):
+    stand_in = build_stand_in({"pyproject.toml": f'{PROJECT}[tool.uv.sources]\nbase = {{ git = "{GIT}" }}'}, kind=kind)
+
+    def list_sourced(*, is_like_pins):
+        request = LinkRequest(PurePath("app"), build_files({}), (), [stand_in], is_like_pins)
+        return plan_sources(request, (), uses_uv=uses_uv).sourced
+
+    assert list_sourced(is_like_pins=False) == {"base"}
+    assert list_sourced(is_like_pins=True) == ({"base"} if is_kept else set())
+
+
+def test_only_a_registry_that_both_lock_files_name_cannot_be_lost():
+    project = build_files({"uv.lock": OWN, "requirements.txt": OWN})
+
+    assert not may_lose_any([Source("uv.lock", "*", OWN)], project)
+    assert may_lose_any([Source("uv.lock", "*", f"{OWN}/other")], project)
+    assert may_lose_any([Source("uv.lock", "base")], project)
+    assert may_lose_any([Source("requirements.txt", "*", OWN)], project)
 
 
 def test_uv_searches_the_indexes_in_the_uv_toml_of_a_library():
-    files = build_files({"requirements.txt": "lib==1"})
     settings = 'index-url = "https://b.example.test"\n[[index]]\nname = "a"\nurl = "https://a.example.test"'
-    library = Library("acme/lib", build_files({"pyproject.toml": '[project]\nname = "lib"', "uv.toml": settings}))
-    request = LinkRequest(
-        PurePath("app"), files, (), [StandIn(find_pins(files, library)[0], library, PurePath("lib"), COMMIT)]
-    )
 
-    options = plan_sources(request, (), uses_uv=True).options
+    options = list_index_options(build_files({}), [build_stand_in({"uv.toml": settings})])
 
     assert options == ["--index=a=https://a.example.test", "--index=https://b.example.test"]
 

@@ -1,15 +1,17 @@
 """A link of Python packages takes each dependency from its source, and never the registry's package of that name."""
 
+import re
 import shutil
 import sys
 
 import pytest
 
+from bot.toolchains.sources import NAMESAKE_WARNING
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.pip import VENV_PYTHON, PipKit
 from tests.toolchains.kits.python import format_library_manifest, write_package
 from tests.toolchains.kits.python_backend import write_wheel
-from tests.toolchains.kits.uv import APP_MANIFEST, UvKit
+from tests.toolchains.kits.uv import APP_MANIFEST, UvKit, UvPipKit
 from tests.toolchains.python_harness import create_projects
 
 long = pytest.mark.long
@@ -42,7 +44,25 @@ FOR_BOTH = (
     "git-source",
     "marked-source",
 )
+PRINT_PUBLIC_INDEX = (sys.executable, "-c", "from pip._internal.models.index import PyPI; print(PyPI.simple_url)")
 FOR_UV = ("path-source", "member", "named-index")
+
+LOST_SOURCES = {
+    "index-url": {"requirements.txt": "--index-url {index}\nacme-base\n"},
+    "extra-index-url": {"requirements-dev.txt": "--extra-index-url {index}\n"},
+    "find-links": {"requirements.txt": "--no-index\n-f {index}acme-base/\n"},
+    "include": {"requirements.txt": "-c settings/own.list\n", "settings/own.list": "-i {index}\n"},
+    "archive": {"requirements.txt": "{archive}\n"},
+    "unnamed-git": {"requirements.txt": "git+{git}\n"},
+    "path": {"requirements.txt": "-e ./part\n"},
+    "pip-conf": {"pip.conf": "[global]\nindex-url = {index}\n"},
+    "tox": {"tox.ini": "[testenv]\nsetenv = PIP_INDEX_URL = {index}\n"},
+    "uv-pip-table": {"uv.toml": '[pip]\nindex-url = "{index}"\n'},
+    "uv-flat-index": {"uv.toml": '[[index]]\nurl = "{index}acme-base/"\nformat = "flat"\n'},
+    "uv-lock": {"uv.lock": '[[package]]\nname = "acme-base"\nsource = {{ registry = "{index}" }}\n'},
+    "pipfile": {"Pipfile": '[[source]]\nurl = "{index}"\n'},
+}
+"""The files with which the library names a source that no installer gets."""
 
 
 @pytest.fixture
@@ -188,3 +208,134 @@ def test_extra_that_one_sibling_asks_of_another_comes_from_its_source(projects, 
     projects.link(projects.kit.setup, ("numbers", "upper"))
 
     assert read_owner(projects) == "acme"
+
+
+def name_source(projects, addresses, name):
+    write_files(projects.library, {path: text.format(**addresses) for path, text in LOST_SOURCES[name].items()})
+
+
+def check_refusal(projects, place, **options):
+    """The link must fail, name ``place``, and leave no namesake."""
+    with pytest.raises(AssertionError) as failure:
+        projects.link(projects.kit.setup, **options)
+    assert NAMESAKE_WARNING in str(failure.value)
+    assert place in str(failure.value)
+    assert not [*projects.app.rglob("acme_base*")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("projects", "name"),
+    [
+        pytest.param(kit, name, marks=() if (kit, name) == (UvKit, "index-url") else long)
+        for kit in (UvKit, PipKit)
+        for name in LOST_SOURCES
+    ],
+    indirect=["projects"],
+)
+def test_library_with_a_lost_source_is_linked_until_it_needs_a_new_package(projects, addresses, name):
+    name_source(projects, addresses, name)
+    projects.link(projects.kit.setup)
+
+    change_library(projects, addresses, "acme-base")
+
+    check_refusal(projects, "acme-base")
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+@pytest.mark.parametrize("name", ["index-url", "archive", "source"])
+def test_namesake_does_not_come_through_another_new_package(projects, addresses, name):
+    projects.kit.release_package("acme-middle", "1.0", ["acme-base"])
+    change_library(projects, addresses, "acme-middle", LIBRARIES["named-index"][1] if name == "source" else "")
+    if name != "source":
+        name_source(projects, addresses, name)
+
+    check_refusal(projects, "")
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+def test_source_of_one_package_leaves_other_new_packages_alone(projects, addresses):
+    projects.kit.release_package("acme-other", "1.0")
+    name_source(projects, addresses, "archive")
+    change_library(projects, addresses, "acme-other")
+
+    projects.link(projects.kit.setup)
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+def test_library_that_names_the_installers_own_index_gets_new_packages(projects, addresses):
+    write_files(projects.library, {"requirements.txt": f"-i {projects.kit.index_url}\n"})
+    change_library(projects, addresses, "acme-base")
+
+    projects.link(projects.kit.setup)
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+def test_library_that_names_the_public_index_gets_new_packages_from_the_users_mirror(projects, addresses):
+    public = re.search(r"https://\S+/simple", projects.check(PRINT_PUBLIC_INDEX))[0]
+    name_source(projects, addresses | {"index": public}, "uv-lock")
+    change_library(projects, addresses, "acme-base")
+
+    projects.link(projects.kit.setup)
+
+
+@long
+@pytest.mark.parametrize("projects", [UvPipKit, PipKit], indirect=True)
+def test_index_that_the_project_adds_counts_with_uv_but_not_with_pip(projects, addresses):
+    """pip would take the stranger's higher version."""
+    name_source(projects, addresses, "index-url")
+    change_library(projects, addresses, "acme-base")
+    write_files(projects.app, {"requirements.txt": f"--extra-index-url {addresses['index']}\nacme-numbers==1.0.0\n"})
+    projects.kit.environment["UV_INDEX_STRATEGY"] = "unsafe-best-match"
+
+    if isinstance(projects.kit, PipKit):
+        check_refusal(projects, "requirements.txt")
+        write_files(projects.app, {"requirements.txt": f"acme-base @ {addresses['archive']}\nacme-numbers==1.0.0\n"})
+    projects.link(projects.kit.setup)
+
+    assert read_owner(projects) == "acme"
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+@pytest.mark.parametrize("name", ["index-url", "archive", "uv-index"])
+def test_build_takes_no_namesake(projects, addresses, name):
+    manifest = format_library_manifest("1.1.0").replace("requires = []", 'requires = ["acme-base"]')
+    check = "import acme_base\nassert acme_base.OWNER == 'acme', 'the namesake has run'\n"
+    files = {"pyproject.toml": manifest, "backend.py": check + (projects.library / "backend.py").read_text()}
+    if name == "uv-index":
+        files["pyproject.toml"] += INDEX.format(**addresses)
+    else:
+        name_source(projects, addresses, name)
+    write_files(projects.library, files)
+
+    if name == "uv-index" and isinstance(projects.kit, UvKit):
+        projects.link(projects.kit.setup)
+    else:
+        check_refusal(projects, "acme-base for their build")
+
+
+@pytest.mark.parametrize(
+    ("projects", "name"),
+    list_cases(PipKit, ("index", "extra-index")),
+    indirect=["projects"],
+)
+def test_pip_refuses_the_index_that_a_library_gives_to_uv(projects, addresses, name):
+    change_library(projects, addresses, *LIBRARIES[name])
+
+    check_refusal(projects, "pyproject.toml")
+
+
+@pytest.mark.parametrize(
+    ("projects", "name"),
+    list_cases(UvKit, ("index", "named-index", "git-source")) + list_cases(PipKit, ("git-source",)),
+    indirect=["projects"],
+)
+def test_link_like_a_release_is_refused_if_only_a_stand_in_brings_the_source(projects, addresses, name):
+    change_library(projects, addresses, *LIBRARIES[name])
+
+    check_refusal(projects, "acme-base", is_like_pins=True)

@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.sources import NAMESAKE_WARNING
 
 _LONG_PATH_PATTERN = re.compile(r"WinError 206|os error 206|Filename too long|Windows Long Path")
 """Matches what Python, uv, git and pip say at the 260 characters that Windows allows by default."""
@@ -28,10 +29,17 @@ class SetUpFailure:
     """The git dependency that the set-up had no access to, if that is the cause."""
 
     @property
+    def is_for_namesake(self) -> bool:
+        """Whether a link has refused a package that may be a stranger's."""
+        return self.is_link and NAMESAKE_WARNING in self.output
+
+    @property
     def cause(self) -> str:
         """The clause that follows ``detail`` to say why the command has failed. It is empty if that is unknown."""
         if self.unreadable:
             return f", since it has no access to {self.unreadable}"
+        if self.is_for_namesake:
+            return ", since a library cannot be linked: it needs a new package from a source that this project lacks"
         if _LONG_PATH_PATTERN.search(self.output):
             return ", since a path is too long: turn on LongPathsEnabled in Windows"
         return ""

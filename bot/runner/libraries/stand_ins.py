@@ -8,6 +8,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
+from bot.runner.libraries.source_settings import read_source_settings
 from bot.runner.parts import RunnerParts
 from bot.toolchains.project_command import Command, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pins, get_toolchain
@@ -71,7 +72,13 @@ async def list_sibling_pins(
         for sibling in siblings
     ]
     pins = map_pins(profile, repository, files, [library for _, library in pairs])
-    return [PinnedSibling(sibling, library, pin) for sibling, library in pairs for pin in pins[library.repository]]
+    pinned: list[PinnedSibling] = []
+    for sibling, library in pairs:
+        if own := pins[library.repository]:
+            setup = profile.setup_commands_for(library.repository)
+            settings = await read_source_settings(sibling, {pin.folder for pin in own}, setup)
+            pinned += (PinnedSibling(sibling, replace(library, settings=settings), pin) for pin in own)
+    return pinned
 
 
 async def find_pinned_siblings(
@@ -98,7 +105,13 @@ async def _lacks_merged_work(parts: RunnerParts, sibling: Sibling, pin: Pin) -> 
 
 
 def plan_link(
-    profile: AgentLaunchProfile, repository: str, tree: Path, files: ProjectFiles, pinned: Sequence[PinnedSibling]
+    profile: AgentLaunchProfile,
+    repository: str,
+    tree: Path,
+    files: ProjectFiles,
+    pinned: Sequence[PinnedSibling],
+    *,
+    is_like_pins: bool = False,
 ) -> Link:
     """Return what lets the siblings beside the working tree ``tree`` stand in for their packages."""
     stand_ins = [StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit) for row in pinned]
@@ -112,13 +125,14 @@ def plan_link(
     setup = list_root_commands(profile.setup_commands_for(repository))
     for toolchain in TOOLCHAINS:
         if own := [stand_in for stand_in in stand_ins if stand_in.pin.toolchain == toolchain.name]:
-            part = toolchain.plan_link(LinkRequest(tree, files, setup, own))
+            part = toolchain.plan_link(LinkRequest(tree, files, setup, own, is_like_pins))
             link = Link(
                 files={**link.files, **part.files},
                 commands=link.commands + part.commands,
                 variables={**link.variables, **part.variables},
                 replaced_setup={**link.replaced_setup, **part.replaced_setup},
                 builds={**link.builds, **part.builds},
+                may_lose_sources=link.may_lose_sources or part.may_lose_sources,
             )
     return link
 

@@ -40,6 +40,8 @@ class Surroundings:
     """The files that this move has left in ``MOVE_FOLDER``, by their path from the working tree."""
     move_tree: Path | None = None
     """The working tree of a move to local builds, whose addresses hold only there."""
+    links_like_pins: bool = False
+    """Whether the stand-ins bring only those of their sources that the moved pins will bring."""
 
     @property
     def served_copies(self) -> list[ServedCopy]:
@@ -70,7 +72,9 @@ class Surroundings:
 
     def add_to_job(self, job: LaunchJob) -> LaunchJob:
         """Return ``job`` with the commands, variables and readable folders that these surroundings need."""
-        link = plan_link(job.profile, job.repository, job.workspace, self.files, self.stand_ins)
+        link = plan_link(
+            job.profile, job.repository, job.workspace, self.files, self.stand_ins, is_like_pins=self.links_like_pins
+        )
         files_outside = (
             job.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
         )

@@ -11,7 +11,8 @@ from bot.runner.libraries.siblings import Sibling, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.goals import PinGoal, build_published_goal, gather_for_goals, list_chosen_targets
-from bot.runner.pins.moving import MovedPins, PinMover
+from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
+from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.table import get_toolchain
 from bot.toolchains.toolchain import ProjectFiles
@@ -53,8 +54,20 @@ class CombinationBuilder:
         return self.needs_release or self.needs_move_by_hand
 
     async def build(self, lock_patch: str) -> Combination:
+        await self._check_sources()
         stood_in = [row.sibling.remote.id for row in self.surroundings.stand_ins]
         return await self._move_pins(self.head, stood_in, lock_patch)
+
+    async def _check_sources(self) -> None:
+        """Raise PinCommandFailed if a pin that is to move would bring a namesake along."""
+        stand_ins = self.surroundings.stand_ins
+        failure = await check_library_sources(self.tester, self.head, self.surroundings, stand_ins)
+        if failure and self.keeps_unreleased:
+            moving = [row for row in stand_ins if not await _lacks_release(await self._choose_goal(row, stand_ins))]
+            failure = await check_library_sources(self.tester, self.head, self.surroundings, moving)
+        if failure:
+            self.current_repository = self.head.base.repository
+            raise PinCommandFailed(failure.label, failure.output)
 
     async def _move_pins(self, head: CheckoutTarget, stood_in: Sequence[int], lock_patch: str = "") -> Combination:
         parts = self.tester.parts

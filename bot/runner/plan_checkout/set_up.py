@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -89,8 +89,9 @@ async def prepare_set_up(
 
 def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
+    # Each clone's own link refuses the sources that it would lose.
     stand_ins = {
-        (row.sibling.name, row.pin.toolchain, row.pin.package): row
+        (row.sibling.name, row.pin.toolchain, row.pin.package): replace(row, library=replace(row.library, settings={}))
         for set_up in set_ups
         for row in set_up.surroundings.stand_ins
     }

@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 
+from bot.toolchains.cargo.link_sources import refuse_lost_sources
 from bot.toolchains.cargo.lock import (
     LOCK_FILE,
     changes_only_entries,
@@ -78,14 +79,8 @@ class Cargo(Toolchain):
 
     def plan_link(self, request: LinkRequest) -> Link:
         for stand_in in request.stand_ins:
-            if lost := _list_lost_patches(request.files, stand_in.library.files):
-                message = (
-                    f"ecos cannot link {stand_in.pin.package}, since it would get {', '.join(lost)} from the registry: "
-                    "cargo reads only this project's `[patch]`. Give the address among the library's dependencies, "
-                    "or repeat the patch in this project."
-                )
-                # cargo has no command that prints a text and fails.
-                return Link(commands=(("git", "-c", 'alias.refuse=!echo "$1" >&2; false', "refuse", message),))
+            if refusal := refuse_lost_sources(request, stand_in):
+                return Link(commands=(refusal,), may_lose_sources=True)
         # Unlike `[patch]`, this override leaves the lock file alone, and accepts any version.
         # cargo warns if the library's dependencies have changed, but it fetches them.
         folders = json.dumps(sorted({stand_in.folder.name for stand_in in request.stand_ins}))
@@ -124,17 +119,3 @@ def _is_lock_current(files: ProjectFiles) -> bool:
     versions = {(get_text(package, "name"), version) for package in own if (version := get_text(package, "version"))}
     declared = {declaration.crate for _, declaration in list_declared(files)}
     return versions <= locked and declared <= {name for name, _ in locked}
-
-
-def _list_lost_patches(files: ProjectFiles, library: ProjectFiles) -> list[str]:
-    """Return the dependencies that ``library`` patches, and that the project with ``files`` does not know yet."""
-    declarations = [declaration for _, declaration in list_declared(library)]
-    patched = {item.crate for item in declarations if item.keys[0] == "patch"}
-    needed = {
-        item.crate
-        for item in declarations
-        if item.is_from_registry and item.keys[0] != "patch" and "dev-dependencies" not in item.keys
-    }
-    known = {entry.name for entry in list_entries(files.texts.get(LOCK_FILE, "")) if entry.is_from_registry}
-    known |= {item.crate for _, item in list_declared(files) if item.is_from_registry or item.keys[0] == "patch"}
-    return sorted((patched & needed) - known)

@@ -9,6 +9,7 @@ from pathlib import PurePath
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Check, CheckKind, Proposal
+from bot.toolchains.go.link_sources import refuse_lost_sources
 from bot.toolchains.go.module_file import (
     ModuleFile,
     changes_only_versions,
@@ -85,6 +86,9 @@ class Go(Toolchain):
         return _find_pins([required], ModuleFile(), library)
 
     def plan_link(self, request: LinkRequest) -> Link:
+        for stand_in in request.stand_ins:
+            if refusal := refuse_lost_sources(request, stand_in):
+                return Link(commands=(refusal,), may_lose_sources=True)
         modules = read_modules(request.files)
         workspace = read_file(request.files, WORKSPACE_FILE)
         # The settings of a module count for nothing in a workspace, so this one repeats them.

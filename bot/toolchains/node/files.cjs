@@ -1,4 +1,4 @@
-// Reads, copies and removes files for link.cjs and move.cjs.
+// Reads, copies and removes files for the scripts of links and moves.
 //
 // On Windows, if a path has an accent, Node's own cpSync kills the process (22) and its rmSync removes nothing (24).
 "use strict";
@@ -42,6 +42,19 @@ function removeTree(file) {
   }
 }
 
+// Return the result of `action`, and put `files` back as they are now.
+function restoreAfter(files, action) {
+  const contents = new Map(files.map((file) => [file, fs.existsSync(file) ? fs.readFileSync(file) : undefined]));
+  try {
+    return action();
+  } finally {
+    for (const [file, content] of contents) {
+      if (!content) removeTree(file);
+      else if (!fs.existsSync(file) || !fs.readFileSync(file).equals(content)) fs.writeFileSync(file, content);
+    }
+  }
+}
+
 function isRealFolder(file) {
   return fs.lstatSync(file, { throwIfNoEntry: false })?.isDirectory();
 }
@@ -59,4 +72,4 @@ function retryWhileBusy(action) {
   return action();
 }
 
-module.exports = { copyFolder, readJson, removeTree };
+module.exports = { copyFolder, readJson, removeTree, restoreAfter };

@@ -15,7 +15,8 @@ const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
-const { copyFolder, readJson, removeTree } = require("./files.cjs");
+const { copyFolder, readJson, removeTree, restoreAfter } = require("./files.cjs");
+const { listRegistryOptions, refuseNamesakes } = require("./sources.cjs");
 
 const [projectProgram, projectScripts, ...projectOptions] = process.argv.slice(2);
 const standIns = readJson(path.join(__dirname, "stand-ins.json"));
@@ -45,17 +46,6 @@ function findArchive(folder) {
   return name ? path.join(folder, name) : undefined;
 }
 
-// Put `file` back as it is now, once `action` has ended.
-function restoreAfter(file, action) {
-  const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
-  try {
-    action();
-  } finally {
-    if (content) fs.writeFileSync(file, content);
-    else removeTree(file);
-  }
-}
-
 // The file may be a symbolic link that leads out of the copy.
 function replaceJson(file, value) {
   removeTree(file);
@@ -78,22 +68,21 @@ function isOtherPackage(specifier, standIn) {
   return target !== undefined && target !== standIn.name && target !== standIn.packageName;
 }
 
-// The registry that a sibling's .npmrc gives to a scope does not count in `cwd`, where its archive is installed.
-function refuseUnknownRegistries(standIn, program, cwd, options, user) {
-  const files = ["", standIn.subfolder].map((folder) => path.join(standIn.folder, folder, ".npmrc"));
-  const settings = files.map((file) => (fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "")).join("\n");
-  const readSetting = (key) =>
-    options.findLast((option) => option.replace(/^--(config\.)?/, "").startsWith(`${key}=`))?.split("=")[1] ??
-    execSync(`${program} config get ${quote(key)}`, { cwd }).toString().trim().replace(/^undefined$/, "");
-  for (const [, scope, address] of settings.matchAll(/^\s*(@[\w.-]+):registry\s*=\s*"?([^\s"]+?)\/?"?\s*$/gm)) {
-    const name = standIn.newDependencies.find((dependency) => dependency.startsWith(`${scope}/`));
-    if (name && !readSetting(`${scope}:registry`) && readSetting("registry").replace(/\/$/, "") !== address) {
-      throw new Error(
-        `ecos cannot link ${standIn.name}, since it would get ${name} from another registry than its .npmrc names. ` +
-          `Set ${scope}:registry in the .npmrc of ${user} too.`,
-      );
+// Throw if an install with `links` in `folder` would take a namesake of a package of `libraries`.
+function checkSources(libraries, { program, folder, options, user }, links, linksFolder) {
+  const words = options.filter((option) => option !== "--ignore-scripts").map(quote).join(" ");
+  const resolve = () => {
+    const command =
+      program === "pnpm"
+        ? `pnpm install --lockfile-only --no-frozen-lockfile --config.lockfile=true ${writePnpmHook(folder, linksFolder, links)}`
+        : `npm install ${listSpecifiers(links).join(" ")} --package-lock-only --package-lock --save --lockfile-version=3 --force --no-audit`;
+    try {
+      execSync(`${command} --ignore-scripts ${words}`, { cwd: folder, stdio: "pipe" });
+    } catch (error) {
+      throw new Error(`${error.stdout}${error.stderr}`);
     }
-  }
+  };
+  refuseNamesakes(libraries, { program, folder, options, user, resolve });
 }
 
 // Build against those other stand-ins for which `hasArchive` holds, and return the archive's path.
@@ -113,14 +102,22 @@ function build(standIn, scratch, hasArchive) {
   const program = usesPnpm ? "pnpm" : "npm";
   if (standIn.buildFolders.length > 0 || manifest.scripts?.prepare || manifest.scripts?.prepack || usesPnpm) {
     const others = standIns.filter((other) => standIn.needs.includes(other.name) && hasArchive(other));
-    for (const other of others) refuseUnknownRegistries(other, program, root, standIn.options, standIn.name);
     const linksFolder = path.join(scratch, "links");
     // The exceptions are places in the project, and not in this library.
     const links = writeArchives(root, linksFolder, others).map((link) => ({ ...link, exceptions: [] }));
-    const options = standIn.options.map(quote).join(" ");
+    const install = { program, folder: root, options: standIn.options, user: standIn.name };
+    install.options = [...standIn.options, ...listRegistryOptions(standIn.buildRegistries, install)];
+    const options = install.options.map(quote).join(" ");
     // The lock file may be older than the manifest. It keeps the other versions, and this copy of it may change.
-    if (usesPnpm) run(root, `pnpm install --no-frozen-lockfile ${options} ${writePnpmHook(root, linksFolder, links)}`);
-    else installCopyWithNpm(root, links, options);
+    if (usesPnpm) {
+      checkSources([standIn, ...others], install, links, linksFolder);
+      run(root, `pnpm install --no-frozen-lockfile ${options} ${writePnpmHook(root, linksFolder, links)}`);
+    } else {
+      overrideInCopy(root, links, () => {
+        checkSources([standIn, ...others], install, [], linksFolder);
+        installWithNpm(root, [], options);
+      });
+    }
     for (const member of standIn.buildFolders) run(path.join(copy, member), `${program} run build`);
   }
   run(folder, `${program} pack --pack-destination ${quote(scratch)}`);
@@ -145,9 +142,9 @@ function writeArchives(folder, linksFolder, chosen) {
 }
 
 // A member or another stand-in may require a version that no registry has yet. Only an override keeps npm from asking.
-function installCopyWithNpm(folder, links, options) {
+function overrideInCopy(folder, links, action) {
   const file = path.join(folder, "package.json");
-  restoreAfter(file, () => {
+  restoreAfter([file], () => {
     const manifest = readJson(file);
     for (const link of links) {
       const specifier = `file:${path.resolve(folder, link.file)}`;
@@ -158,14 +155,17 @@ function installCopyWithNpm(folder, links, options) {
       }
     }
     replaceJson(file, manifest);
-    installWithNpm(folder, [], options);
+    action();
   });
 }
 
+function listSpecifiers(links) {
+  return links.map((link) => `${link.name}@file:${link.file}`);
+}
+
 function installWithNpm(folder, links, options) {
-  const specifiers = links.map((link) => `${link.name}@file:${link.file}`);
   // --force accepts a version outside the range of a peer dependency.
-  run(folder, ["npm install", ...specifiers, options, "--no-save --force --no-audit --no-fund"].join(" "));
+  run(folder, ["npm install", ...listSpecifiers(links), options, "--no-save --force --no-audit --no-fund"].join(" "));
   if (links.length === 0) return;
   // A dependent whose range excludes the stand-in got a copy of its own. Without it, Node finds the stand-in.
   for (const [location, installed] of Object.entries(readInstalled(folder))) {
@@ -214,7 +214,7 @@ function writePnpmHook(folder, linksFolder, links) {
 // Without its lock file, pnpm keeps the versions that are installed.
 function installWithPnpm(folder, links, options, linksFolder) {
   // pnpm notes there each release that is less than a day old.
-  restoreAfter(path.join(folder, "pnpm-workspace.yaml"), () => {
+  restoreAfter([path.join(folder, "pnpm-workspace.yaml")], () => {
     const isInstalled = fs.existsSync(path.join(folder, "node_modules"));
     if (!isInstalled && fs.existsSync(path.join(folder, "pnpm-lock.yaml"))) {
       const others = options.replace(quote("--ignore-scripts"), "");
@@ -254,12 +254,13 @@ function replaceSpecifiers(manifest, replacements) {
 function installProject(options) {
   const linksFolder = path.join(__dirname, "archives");
   const links = writeArchives(process.cwd(), linksFolder, standIns);
+  const project = { program: projectProgram, folder: process.cwd(), options, user: "this project" };
+  checkSources(standIns, project, links, linksFolder);
   const install = projectProgram === "pnpm" ? installWithPnpm : installWithNpm;
   install(process.cwd(), links, options.map(quote).join(" "), linksFolder);
 }
 
 function linkProject() {
-  for (const standIn of standIns) refuseUnknownRegistries(standIn, projectProgram, ".", projectOptions, "this project");
   standIns.forEach(pack);
   if (projectScripts !== "postponed") {
     installProject(projectOptions);

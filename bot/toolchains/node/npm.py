@@ -109,8 +109,7 @@ class Npm(Toolchain):
             ]
 
         members = read_workspace_members(request.files)
-        specifiers = [(name, specifier) for _, name, specifier in locked]
-        link = plan_script_link(self, request, members, locked=specifiers, list_exceptions=list_exceptions)
+        link = plan_script_link(self, request, members, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
                 return replace(link, commands=build_refusal(refusal))

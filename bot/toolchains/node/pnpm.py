@@ -108,9 +108,7 @@ class Pnpm(Toolchain):
             ]
 
         members = read_members(request.files, read_settings(request.files).get("packages"))
-        link = plan_script_link(
-            self, request, members, locked=_list_locked(dependencies), list_exceptions=list_exceptions
-        )
+        link = plan_script_link(self, request, members, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
                 return replace(link, commands=build_refusal(refusal))

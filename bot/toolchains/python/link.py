@@ -2,12 +2,14 @@
 
 import json
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import asdict
 from itertools import pairwise
 
 from bot.frozen import dataclass
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.link_sources import list_redirected_packages, plan_sources
+from bot.toolchains.python.link_sources import list_index_options, list_new_build_requirements, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
+from bot.toolchains.sources import may_lose_any
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
 from bot.vocabulary import PinKind
 
@@ -45,7 +47,21 @@ def plan_python_link(
     names = [name for name, _ in pins if name not in linked]
     sources = plan_sources(request, requirements, uses_uv=environment.uses_uv)
     installs = _choose_project_installs([*install_commands])
-    origins = {stand_in.pin.package: _describe_origin(stand_in, versions) for stand_in in request.stand_ins}
+    from_indexes = {*versions, *(item.name for item in requirements)}
+    from_indexes -= {item.name for item in requirements if item.address}
+    origins = {
+        stand_in.pin.package: {
+            **_describe_origin(stand_in, versions),
+            "sources": [asdict(source) for source in sources.named[stand_in.pin.package]],
+            "index_options": list_index_options(request.files, [stand_in]) if environment.uses_uv else [],
+            "new_build_requirements": list_new_build_requirements(
+                request, stand_in, from_indexes, uses_uv=environment.uses_uv
+            ),
+        }
+        for stand_in in request.stand_ins
+    }
+    of_others = (source for named in sources.named.values() for source in named if source.packages not in linked)
+    adds_indexes = environment.uses_uv and not request.is_like_pins
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
         "uses_uv": environment.uses_uv,
@@ -55,13 +71,13 @@ def plan_python_link(
                 **origins[stand_in.pin.package],
                 "extras": _list_extras(stand_in, requirements),
                 "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
-                "redirected": list_redirected_packages(stand_in.package_files),
             }
             for stand_in in request.stand_ins
         ],
         "locked": [f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
         "install_commands": installs,
         "sourced": sorted(sources.sourced),
+        "index_options": list_index_options(request.files, request.stand_ins) if adds_indexes else [],
         "source_options": sources.options,
         "source_constraints": sources.constraints,
         "held": sorted(sources.held),
@@ -74,11 +90,12 @@ def plan_python_link(
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
         builds={package: _plan_build(script, origin, environment, installs) for package, origin in origins.items()},
+        may_lose_sources=may_lose_any(of_others, request.files),
     )
 
 
 def _describe_origin(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
-    """Return the fields of the script's ``Origin``."""
+    """Return those fields of the script's ``Origin`` that say where the sibling and its wheel are."""
     pin = stand_in.pin
     has_version = pin.kind is PinKind.RELEASE and parse_version(pin.current)
     return {
@@ -90,7 +107,7 @@ def _describe_origin(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str
 
 
 def _plan_build(
-    script: str, origin: Mapping[str, str], environment: PythonEnvironment, installs: list[Command]
+    script: str, origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]
 ) -> Build:
     python = environment.python
     if python[:2] == ("uv", "run") and "--no-project" not in python:
@@ -101,7 +118,7 @@ def _plan_build(
     plan = {"origin": origin, "uses_uv": environment.uses_uv, "install_commands": installs}
     return Build(
         files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
-        command=(*python, f"{_FOLDER}/link.py", "build", origin["folder"]),
+        command=(*python, f"{_FOLDER}/link.py", "build", str(origin["folder"])),
     )
 
 

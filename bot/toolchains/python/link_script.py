@@ -3,8 +3,8 @@
 It installs the siblings, and those of their dependencies that the environment lacks, into a folder that comes first
 on the import path. The environment keeps its packages, so an installer finds nothing to undo.
 
-A package's source is never taken from text that is meant for people. If the installer cannot use a source, the link
-fails: a registry's package of the same name may be a stranger's.
+If a sibling names a source that the installer does not get, no index is asked for a package that this source may
+have. A link that needs one then fails.
 
 With the arguments ``build SIBLING``, it only builds one wheel, which later links get ready-made.
 
@@ -23,15 +23,19 @@ import sys
 import sysconfig
 import tempfile
 import zipfile
+from collections.abc import Sequence
 from dataclasses import dataclass
 from email import message_from_bytes
 from importlib import metadata
+from itertools import takewhile
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
 PACKAGES_FOLDER = FOLDER / "packages"
 PLACEHOLDER_FILE = "ECOS_PLACEHOLDER"
 PIP = (sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet")
+UV_INDEXES = ("uv", "pip", "compile", "-", "--python", sys.executable, "--offline", "--no-header", "--emit-index-url")
+"""The command with which uv prints its indexes."""
 VERSION_VARIABLES = (
     "SETUPTOOLS_SCM_PRETEND_VERSION",
     "PDM_BUILD_SCM_VERSION",
@@ -51,6 +55,8 @@ INDEX_OPTIONS = (
 """The options that say where pip or uv looks for packages."""
 SHORT_OPTIONS = {"-i": "--index-url", "-f": "--find-links"}
 FILE_OPTIONS = ("-r", "--requirement", "--requirements", "-c", "--constraint", "--constraints")
+ALL_PACKAGES = "*"
+NAMESAKE_WARNING = "A registry's package of the same name may be a stranger's."
 
 
 class LinkError(Exception):
@@ -68,6 +74,12 @@ class Origin:
     """The version to give it if it takes its version from git tags."""
     build_folder: str
     """The folder for the ready-made wheel. A person's clone has none, since the person edits the sibling."""
+    sources: list[dict[str, str]]
+    """The ``place``, ``packages`` and ``address`` of each source that it names."""
+    index_options: list[str]
+    """The options that give its own indexes to uv, for the build."""
+    new_build_requirements: list[str]
+    """What its build needs, besides the usual tools and the project's own packages."""
 
 
 @dataclass(frozen=True)
@@ -76,8 +88,6 @@ class Sibling(Origin):
     """The extras that the project asks for."""
     has_new_sources: bool
     """Whether uv must read its ``[tool.uv.sources]``, which a wheel lacks."""
-    redirected: list[str]
-    """The packages to which its other settings give a source. The wheel may lack that too."""
 
 
 @dataclass(frozen=True)
@@ -92,6 +102,8 @@ class LinkPlan:
     """The commands of the set-up that install the project's requirements."""
     locked: list[str]
     """The project's exact requirements, which are kept if the siblings allow it."""
+    index_options: list[str]
+    """The options that give the siblings' own indexes to uv."""
     sourced: list[str]
     """The packages that the installer takes from where a sibling's ``[tool.uv.sources]`` says."""
     source_options: list[str]
@@ -127,13 +139,89 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
         file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=plan.uses_uv)
         wheels.append(read_wheel(sibling, file))
     replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
-    if plan.uses_uv:
-        install_with_uv(plan, wheels, options, scratch)
-    else:
-        install_with_pip(plan, wheels, options, scratch)
+    install_dependencies(plan, wheels, [*plan.index_options, *options], scratch)
     hide_removed_modules(replaced_modules)
     if is_in_tree:
         extend_import_path()
+
+
+def install_dependencies(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+    """Install ``wheels`` with what they need. If the installer lacks an index of theirs, that must need no index."""
+    install = install_with_uv if plan.uses_uv else install_with_pip
+    options, places = check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)
+    if not places:
+        install(plan, wheels, options, scratch)
+        return
+    refusal = explain_refusal("they need a new package", places)
+    try:
+        install(plan, wheels, ["--no-index"], scratch)
+    except LinkError as error:
+        raise LinkError(f"{error}\n{refusal}") from None
+    # The user's own settings may still name a folder of wheels.
+    if not all(package.read_text("direct_url.json") for package in metadata.distributions(path=[str(PACKAGES_FOLDER)])):
+        shutil.rmtree(PACKAGES_FOLDER)
+        raise LinkError(refusal)
+
+
+def explain_refusal(need: str, places: list[str]) -> str:
+    return (
+        f"The siblings cannot be linked, since {need}, and name a source that this project lacks, in "
+        f"{', '.join(places)}. {NAMESAKE_WARNING} Let the project itself require that package, from the right "
+        "source. Or make that index the project's first with uv, or its only one with pip."
+    )
+
+
+def check_indexes(origins: Sequence[Origin], options: list[str], *, uses_uv: bool) -> tuple[list[str], list[str]]:
+    """Return the options for the installer, and the places that name an index in which it would not search first."""
+    sources = [[source for source in origin.sources if source["packages"] == ALL_PACKAGES] for origin in origins]
+    if not any(sources) or "--no-index" in options:
+        return options, []
+    public = find_public_index(uses_uv=uses_uv)
+    searched = list_searched_indexes(options, uses_uv=uses_uv)
+    places = set()
+    for named in sources:
+        own = {source["address"] for source in named} - {public}
+        # uv stops at the first index that has a name. pip takes the highest version that any of them has.
+        safe = list(takewhile(own.__contains__, searched)) if uses_uv or len(searched) == 1 else []
+        places |= {source["place"] for source in named if source["address"] in own.difference(safe)}
+        if uses_uv and safe:
+            others = (option for option in options if not option.startswith("--index-strategy"))
+            options = [*others, "--index-strategy=first-index"]
+    return options, sorted(places)
+
+
+def find_public_index(*, uses_uv: bool) -> str | None:
+    """Return the index that the installer has without any settings. Whoever uses another has chosen that for it."""
+    variables = {name: text for name, text in os.environ.items() if not name.startswith(("UV_", "PIP_"))}  # noqa: TID251
+    if uses_uv:
+        text = ask_installer([*UV_INDEXES, "--no-config", "--no-cache"], variables)
+    else:
+        text = ask_installer([*PIP, "install", "--help"], {**variables, "PIP_CONFIG_FILE": os.devnull})
+    address = re.search(r"--index-url\s[^:]*?(https://[^\s)]+)", text)
+    return normalize_address(address[1]) if address else None
+
+
+def list_searched_indexes(options: list[str], *, uses_uv: bool) -> list[str]:
+    """Return the installer's indexes in its order, after all its settings. The list is empty if it does not tell."""
+    if uses_uv:
+        text = ask_installer([*UV_INDEXES, *options])
+        addresses = re.findall(r"(?m)^--extra-index-url (\S+)", text) + re.findall(r"(?m)^--index-url (\S+)", text)
+    else:
+        command = [word for word in PIP if word != "--quiet"]
+        text = ask_installer([*command, "install", "--dry-run", "--requirement", os.devnull, *options])
+        addresses = " ".join(re.findall(r"(?m)^Looking in indexes: (.*)", text)).replace(", ", " ").split()
+    return list(dict.fromkeys(map(normalize_address, addresses)))
+
+
+def normalize_address(address: str) -> str:
+    return re.sub(r"(?<=://)[^/]*@", "", address).rstrip("/")
+
+
+def ask_installer(command: list[str], environment: dict[str, str] | None = None) -> str:
+    """Return the output of ``command``, which installs nothing."""
+    return subprocess.run(  # noqa: S603 the program is uv or pip
+        command, env=environment, input="", capture_output=True, encoding="utf-8", errors="replace", check=False
+    ).stdout
 
 
 def leave_wheel(origin: Origin, install_commands: list[list[str]], scratch: Path, *, uses_uv: bool) -> None:
@@ -210,6 +298,11 @@ def copy_package(origin: Origin, scratch: Path) -> Path:
 
 
 def build_wheel(origin: Origin, options: list[str], scratch: Path, *, uses_uv: bool) -> Path:
+    if needed := origin.new_build_requirements:
+        options, places = check_indexes([origin], [*origin.index_options, *options], uses_uv=uses_uv)
+        places += [source["place"] for source in origin.sources if source["packages"] in needed]
+        if places:
+            raise LinkError(explain_refusal(f"they need {', '.join(needed)} for their build", places))
     source = copy_package(origin, scratch)
     output = Path(tempfile.mkdtemp(dir=scratch))
     if uses_uv:
@@ -295,7 +388,6 @@ def hold_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str
     sourced = set(plan.sourced)
     for wheel in wheels:
         required = list_active_requirements(wheel, extras[wheel.name])
-        held |= set(map(read_name, required)).intersection(wheel.sibling.redirected)
         sourced |= {read_name(line) for line in required if has_address(line)}
     # If a sibling gives a package its address, now or in its pinned version, the sibling may also change it.
     free = set(sourced)
@@ -307,6 +399,10 @@ def hold_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str
         dependents += addressed - free
         free |= addressed
     from_address = {name for name, package in installed.items() if package.read_text("direct_url.json")}
+    named = {source["packages"] for sibling in plan.siblings for source in sibling.sources} - {ALL_PACKAGES}
+    # A name that a sibling requires without an address is never free, whatever its pinned version said.
+    plain = {read_name(line) for wheel in wheels for line in list_active_requirements(wheel, extras[wheel.name])}
+    held |= named - (free - plain)
     return {
         name: f"{name}=={installed[name].version}" if name in installed else f"{name}<0"
         for name in sorted((held - sourced) | (from_address - free))
@@ -333,7 +429,13 @@ def resolve(plan: LinkPlan, command: list[str], held: dict[str, str], scratch: P
         run(problem, command, variables)
     except LinkError:
         file.write_text("\n".join(constraints), "utf-8")
-        run(problem, [*command, *(["--refresh"] if plan.uses_uv else [])], variables)
+        try:
+            run(problem, [*command, *(["--refresh"] if plan.uses_uv else [])], variables)
+        except LinkError as error:
+            output = str(error).rpartition("\n")[0].lower().replace("_", "-")
+            if any(f"{name}<0" in output for name in held):
+                raise LinkError(f"{error} {NAMESAKE_WARNING}") from None
+            raise
 
 
 def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
@@ -382,6 +484,12 @@ def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], sc
     extras = find_extras(wheels)
     requirements = [line for wheel in wheels for line in choose_requirements(wheel, extras[wheel.name])]
     requirements = [line for line in requirements if read_name(line) not in extras]
+    if "--no-index" in options:
+        # pip would build each package from an address again, and find no build tools.
+        installed = find_installed_packages()
+        pinned = (installed[wheel.name] for wheel in wheels if wheel.name in installed)
+        kept = {line for package in pinned for line in package.requires or [] if read_name(line) in installed}
+        requirements = [line for line in requirements if not (has_address(line) and line in kept)]
     missing = []
     if requirements:
         report = scratch / "report.json"
@@ -447,7 +555,7 @@ def run(problem: str, command: list[str], variables: dict[str, str] | None = Non
     """Run ``command``. Raises LinkError with its output and ``problem``. Its words may have a password."""
     result = subprocess.run(  # noqa: S603 the program is uv or pip
         command,
-        env={**os.environ, **(variables or {})},  # noqa: TID251 this is a program of its own
+        env={**os.environ, "UV_NO_SOURCES": "false", **(variables or {})},  # noqa: TID251 this is a program of its own
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         encoding="utf-8",

@@ -1,26 +1,18 @@
 """Decides how a link of Python packages honours the sources that a wheel lacks, such as ``[tool.uv.sources]``."""
 
 import posixpath
-import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import PureWindowsPath
 
 from bot.frozen import dataclass, field
-from bot.toolchains.python.requirements import (
-    GIT_REF_KEYS,
-    NAME_PATTERN,
-    Requirement,
-    is_project_manifest,
-    list_requirements,
-    normalize_name,
-)
+from bot.toolchains.python.build_requirements import list_unusual_build_requirements
+from bot.toolchains.python.named_sources import list_named_sources
+from bot.toolchains.python.pins import find_released_packages, list_passed_requirements
+from bot.toolchains.python.requirements import GIT_REF_KEYS, Requirement, normalize_name
+from bot.toolchains.sources import Source
 from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
-
-_NAME_WITH_ADDRESS = re.compile(
-    rf"""(?:^|["'])[ \t]*({NAME_PATTERN})(?:\[[\w., -]*\])?[ \t]*@[ \t]*[\w+]+:""", re.MULTILINE
-)
-_POETRY_SOURCE_KEYS = {"git", "url", "path", "source"}
+from bot.vocabulary import PinKind
 
 
 @dataclass(slots=True)
@@ -37,17 +29,22 @@ class SourcePlan:
     """The options that uv needs for those."""
     constraints: list[str] = field(default_factory=list)
     """The sources in the form that pip takes."""
+    named: dict[str, list[Source]] = field(default_factory=dict)
+    """All sources of each sibling, by its package. The script finds out which of them the installer gets."""
 
 
-def plan_sources(request: LinkRequest, requirements: Iterable[Requirement], *, uses_uv: bool) -> SourcePlan:
+def plan_sources(request: LinkRequest, requirements: Collection[Requirement], *, uses_uv: bool) -> SourcePlan:
     """Return how the link honours the sources of the project, whose ``requirements`` are given, and of its siblings."""
     known = {(item.name, item.address, item.wanted) for item in requirements if item.address}
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
     plan = SourcePlan(held=set(_read_sources(request.files)))
     for stand_in in request.stand_ins:
+        plan.named[stand_in.pin.package] = list_named_sources(stand_in, linked | {name for name, _, _ in known})
         declared = {name: item for name, item in _read_package_sources(stand_in).items() if name not in linked}
+        usable = _list_usable_sources(request, stand_in, uses_uv=uses_uv)
         for name, sources in declared.items():
-            if all((name, get_text(source, "git"), _get_git_ref(source)) in known for source in sources):
+            is_known = all((name, get_text(source, "git"), _get_git_ref(source)) in known for source in sources)
+            if is_known or name not in usable:
                 plan.held.add(name)
             elif uses_uv and not any(map(_is_outside_repository, sources)):
                 plan.sourced.add(name)
@@ -60,26 +57,49 @@ def plan_sources(request: LinkRequest, requirements: Iterable[Requirement], *, u
         if stand_in.pin.package in plan.siblings_to_read:
             plan.options += (option for option in _list_source_options(declared) if option not in plan.options)
     plan.held -= plan.sourced | linked
-    if uses_uv:
-        plan.options += _list_index_options(request)
     return plan
 
 
-def list_redirected_packages(library: ProjectFiles) -> list[str]:
-    """Return the packages that ``library`` gives an address anywhere in its manifests, or a source of Poetry.
+def list_new_build_requirements(
+    request: LinkRequest, stand_in: StandIn, from_indexes: Iterable[str], *, uses_uv: bool
+) -> list[str]:
+    """List what the build of ``stand_in`` asks the indexes for, unless the project has it ``from_indexes`` too."""
+    trusted = set(from_indexes) - _read_sources(request.files).keys()
+    if uses_uv and not _ignores_sources(request.files):
+        trusted |= _read_package_sources(stand_in).keys()
+    return sorted(list_unusual_build_requirements(stand_in) - trusted)
 
-    Its wheel may have only their names, as when the address is in ``requirements.txt`` or in an override.
-    """
-    names = set()
-    for path, text in library.texts.items():
-        if is_project_manifest(path):
-            names |= {item.package for item in list_requirements(path, text) if item.address}
-            names |= {normalize_name(name) for name in _NAME_WITH_ADDRESS.findall(text)}
-    of_poetry = as_table(parse_toml(library.texts.get("pyproject.toml", "")), "tool", "poetry", "dependencies")
-    for name, value in of_poetry.items():
-        if any(_POETRY_SOURCE_KEYS.intersection(as_table(source)) for source in as_list(value) or [value]):
-            names.add(normalize_name(name))
-    return sorted(filter(None, names))
+
+def list_index_options(project: ProjectFiles, stand_ins: Iterable[StandIn]) -> list[str]:
+    """Return the options with which uv searches the siblings' own indexes first, unless the project has them all."""
+    own = {get_text(index, "url"): index for index in _list_indexes(project)}
+    libraries = (files for stand_in in stand_ins for files in (stand_in.package_files, stand_in.library.files))
+    of_siblings = {get_text(index, "url"): index for files in libraries for index in _list_indexes(files)}
+    if of_siblings.keys() <= own.keys():
+        return []
+    # The name chooses the variables that have the index's password.
+    named = (f"{get_text(own.get(address, index), 'name')}={address}" for address, index in of_siblings.items())
+    return [f"--index={index.removeprefix('=')}" for index in named]
+
+
+def _list_usable_sources(request: LinkRequest, stand_in: StandIn, *, uses_uv: bool) -> set[str]:
+    """Return the packages for which the installer can follow the ``[tool.uv.sources]`` of ``stand_in``."""
+    # A release has no sources, and of a commit only uv reads them.
+    if request.is_like_pins and not (uses_uv and stand_in.pin.kind is PinKind.COMMIT):
+        return set()
+    if not uses_uv:
+        return set(_read_package_sources(stand_in))
+    if _ignores_sources(request.files):
+        return set()
+    # uv ignores the source of a package that only a dependency requires.
+    files = stand_in.library.files
+    folders = {stand_in.pin.folder, *find_released_packages(files).values()}
+    return {item.name for folder in folders for item in list_passed_requirements(files, folder)}
+
+
+def _ignores_sources(files: ProjectFiles) -> bool:
+    tables = (_read_settings(files), parse_toml(files.texts.get("uv.toml", "")))
+    return any(key.startswith("no-sources") for table in tables for key in (*table, *as_table(table, "pip")))
 
 
 def _read_settings(files: ProjectFiles) -> Table:
@@ -144,18 +164,5 @@ def _list_indexes(files: ProjectFiles) -> list[Table]:
         *({"url": address} for address in as_list(settings.get("extra-index-url"))),
         {"url": settings.get("index-url"), "default": True},
     )
-    return [index for index in indexes if "://" in get_text(index, "url") and not index.get("explicit")]
-
-
-def _list_index_options(request: LinkRequest) -> list[str]:
-    """Return the options with which uv searches the siblings' own indexes, after those of the project."""
-    own = _list_indexes(request.files)
-    addresses = {get_text(index, "url") for index in own}
-    libraries = (files for stand_in in request.stand_ins for files in (stand_in.package_files, stand_in.library.files))
-    of_siblings = {get_text(index, "url"): index for files in libraries for index in _list_indexes(files)}
-    added = [index for address, index in of_siblings.items() if address not in addresses]
-    if not added:
-        return []
-    ordered = (*(index for index in own if not index.get("default")), *added)
-    # The name chooses the variables that have the index's password.
-    return ["--index=" + f"{get_text(index, 'name')}={get_text(index, 'url')}".removeprefix("=") for index in ordered]
+    searched = (index for index in indexes if not index.get("explicit") and index.get("format") != "flat")
+    return [index for index in searched if "://" in get_text(index, "url")]

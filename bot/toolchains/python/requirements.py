@@ -115,7 +115,7 @@ def _read_metadata(texts: Mapping[str, str], key: str) -> str:
     pyproject = parse_toml(texts.get("pyproject.toml", ""))
     setting = rf"^\[metadata\][^[]*?^{key}[ \t]*[=:][ \t]*(\S+)"
     in_setup_cfg = re.search(setting, texts.get("setup.cfg", ""), re.MULTILINE)
-    in_setup_py = _find_setup_arguments(texts.get("setup.py", ""), (key,))
+    in_setup_py = find_setup_arguments(texts.get("setup.py", ""), (key,))
     values = (
         as_table(pyproject, "project").get(key),
         as_table(pyproject, "tool", "poetry").get(key),
@@ -212,7 +212,7 @@ def get_exact_version(requirement: Requirement) -> str:
     return match[1] if match and not requirement.address else ""
 
 
-def _find_setup_arguments(text: str, keywords: Collection[str]) -> list[ast.expr]:
+def find_setup_arguments(text: str, keywords: Collection[str]) -> list[ast.expr]:
     """Return what a ``setup.py`` passes to ``setup`` for ``keywords``, directly or through a variable."""
     try:
         nodes = [*ast.walk(ast.parse(text.removeprefix("\ufeff")))]
@@ -236,7 +236,7 @@ def _find_setup_arguments(text: str, keywords: Collection[str]) -> list[ast.expr
 
 
 def _locate_setup_py_requirements(text: str) -> Iterator[Span]:
-    arguments = _find_setup_arguments(text, ("install_requires", "extras_require", "tests_require"))
+    arguments = find_setup_arguments(text, ("install_requires", "extras_require", "tests_require"))
     lines = re.findall(r"[^\r\n]*(?:\r\n?|\n|$)", text.removeprefix("\ufeff"))
     line_starts = [*accumulate(map(len, lines), initial=int(text.startswith("\ufeff")))]
     lists = (node for argument in arguments for node in ast.walk(argument))

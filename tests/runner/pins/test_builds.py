@@ -3,15 +3,18 @@
 import asyncio
 import json
 import os
+import shutil
 import tarfile
 from dataclasses import replace
 
 import pytest
 
+from bot.runner.agents.profiles import RepositorySteps
 from bot.runner.git.served import ServedCopy
 from bot.runner.libraries import kept_builds
 from bot.runner.libraries.builds import BuildFailed, _read_archive
 from bot.runner.libraries.kept_builds import Archive, KeptBuild, remove_unused_builds
+from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.toolchain import locate_build
@@ -20,7 +23,7 @@ from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.npm import NpmKit, format_manifest
 from tests.toolchains.kits.pip import PipKit
 from tests.toolchains.kits.pnpm import PnpmKit
-from tests.toolchains.kits.python import format_test, write_package
+from tests.toolchains.kits.python import format_library_manifest, format_test, write_package
 from tests.toolchains.kits.uv import APP_MANIFEST, UvKit
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -226,13 +229,50 @@ async def test_build_takes_no_namesake_for_a_new_dependency_of_its_own_library(b
     await seed_node_project(bench, "middle", build_node_library("middle", 1, devDependencies={"low": "^1.0.0"}))
     await seed_node_app(bench, {"middle": 1})
     overrides = {"@acme/units": "file:units"} if has_override else {}
-    manifest = format_manifest("low", dependencies={"@acme/units": "^1.0.0"}, overrides=overrides)
+    manifest = format_manifest("low", dependencies={"@acme/units": "^1.0.0"}, resolutions=overrides)
     settings = "" if has_override else f"@acme:registry={bench.kit.registry.url}/private\n"
     await bench.commit("low", {"package.json": manifest, ".npmrc": settings})
 
     run = await bench.tester.run(bench.target, await bench.gather())
 
     assert "ecos cannot link low, since it would get @acme/units" in run.set_up_failure.output
+
+
+@pytest.mark.parametrize("place", ["set-up", "include", "symbolic link"])
+async def test_link_is_refused_for_an_index_that_only_the_runner_can_find(bench, place):
+    await seed_python_pair(bench)
+    bench.kit.release_package("acme-base", "1.0")
+    index = f"{bench.kit.index_url}own/"
+    files = {"pyproject.toml": format_library_manifest("1.1.0", ["acme-base"]), "a/b/own": f"-i {index}\n"}
+    if place == "set-up":
+        steps = RepositorySteps(setup=place_in_root(("uv", "sync", "--index", index)))
+        bench.configure(repositories={"acme/numbers": steps})
+    elif place == "include":
+        files["requirements.txt"] = "-r a/b/own\n"
+    else:
+        (bench.folder / "numbers/requirements.txt").symlink_to("a/b/own")
+    await bench.commit("numbers", files)
+
+    failure = (await bench.tester.run(bench.target, await bench.gather())).set_up_failure
+
+    assert (
+        failure.cause
+        == ", since a library cannot be linked: it needs a new package from a source that this project lacks"
+    )
+
+
+async def test_check_before_a_move_fails_if_only_the_stand_in_brings_an_index(bench):
+    await seed_python_pair(bench)
+    bench.kit.release_package("acme-base", "1.0")
+    shutil.copytree(bench.kit.folder / "index/acme-base", bench.kit.folder / "index/own/acme-base")
+    index = f'[[tool.uv.index]]\nurl = "{bench.kit.index_url}own/"\n'
+    await bench.commit("numbers", {"pyproject.toml": format_library_manifest("1.1.0", ["acme-base"]) + index})
+    await bench.check_tests_pass()
+    surroundings = await bench.gather()
+
+    failure = await check_library_sources(bench.tester, bench.target, surroundings, surroundings.stand_ins)
+
+    assert failure.is_for_namesake
 
 
 @pytest.mark.guard

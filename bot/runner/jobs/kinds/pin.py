@@ -23,6 +23,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.pins.goals import PinGoal, gather_for_goals
 from bot.runner.pins.merged_libraries import OutdatedPin, describe_kept_pin, fetch_outdated_pins
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
+from bot.runner.pins.source_check import check_library_sources
 from bot.runner.pins.stale_files import find_stale_files
 from bot.runner.publishing.description import render_pin_subject
 from bot.runner.testing.baselines import Baseline, run_suite_on_base
@@ -243,6 +244,9 @@ class _PinJobRun:
         shared = {sibling.remote.id for sibling in self._all_siblings}
         served = [goal for goal in goals if goal.pinned.sibling.remote.id in shared]
         surroundings = await gather_for_goals(self._parts, job.repository, head, self._siblings, served)
+        # A library that was merged by hand may have had no trial.
+        if failure := await check_library_sources(self._tester, head, surroundings, [goal.pinned for goal in served]):
+            raise PinCommandFailed(failure.label, failure.output)
         patch = job.tried_locks.all_moved if is_complete else job.tried_locks.some_kept
         move = await PinMover(self._tester, head, surroundings, patch).move_pins(goals)
         if not move.moved:

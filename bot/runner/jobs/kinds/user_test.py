@@ -20,6 +20,7 @@ from bot.runner.libraries.private import fetch_git_dependencies, serve_trial_mer
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
@@ -70,6 +71,12 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     surroundings = await _surround_with_libraries(parts, job, user, libraries, siblings)
     base = BaseCommit(user.repository, user.remote, user.remote.default_branch, user.commit)
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
+    linked = await gather_surroundings(parts, user.repository, user.remote, user.commit, libraries)
+    if failure := await check_library_sources(tester, target, linked, linked.stand_ins):
+        if not failure.is_for_namesake:
+            raise _NotComparable("ecos cannot tell whether it has the sources of the library's packages.")
+        name = "a source that the library names, and this user lacks"
+        return ReportUserTest("failed", files=tuple(merger.files), new_failures=(name,), new_failure_count=1)
     judgement = await CommitJudge(tester, target, surroundings, is_merge=True).judge()
     base_run = judgement.base_run
     if judgement.run.set_up_failure:
