@@ -417,3 +417,15 @@ async def test_approval_in_a_terminal_says_that_the_proposal_is_only_the_outline
 
     assert "No agent or model wrote this proposal" in errors
     assert "was no JSON" in errors
+
+
+@pytest.mark.parametrize(("library", "is_read"), [("web", True), ("other", False)])
+async def test_planner_gets_the_code_of_a_library_whose_name_is_anywhere_in_the_plan(tmp_path, library, is_read):
+    async with open_planner(tmp_path, "Teach web a new card. Sell gift cards in api.") as planner:
+        planner.write_file("web", "pyproject.toml", '[project]\nname = "web"\n')
+        planner.write_file("api", "pyproject.toml", f'[project]\nname = "api"\ndependencies = ["{library}"]\n')
+        planner.script(build_answer(build_issue(lines=[], passages=[])))
+
+        await planner.split()
+
+        assert (planner.records / "folder0/web/pyproject.toml").exists() is is_read

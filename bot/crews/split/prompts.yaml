@@ -95,8 +95,8 @@ shared:
       today and where, if you saw it; then what must change, with the names, values and decisions that the plan and the
       comments give; then a list of acceptance criteria that a test or a reviewer can check. Put paths in backticks,
       from the repository's root, and those of another repository as `repository:path`. Use only paths that you saw; write
-      (new) after one that is to be created, as in `src/cards.py` (new). No @names, links, images or HTML. Write an item
-      with its repository, and do not use keys.
+      (new) after one that is to be created, as in `src/cards.py` (new). No @names, links, images or HTML. Name an existing
+      item as repository#12, and no new one by its key.
     - skills: at most two, those of the team if it has any; empty if anybody can do it.
     - needs: the keys, and the existing open items, without which it cannot be built or pass its tests. Never the plan.
     - quote: one phrase, copied exactly from the plan or a comment, that asks for this work.
@@ -118,6 +118,7 @@ planner:
 
     Each issue has:
     {issue_fields}
+    - lines: always empty.
     - is_manual: true only for what no change of files can do, such as getting a key. What needs it waits for a person.
 
     A part of the request that gets no issue goes into left_out, with line (its words, copied exactly), why (at most {reason}

@@ -11,11 +11,12 @@ from bot.features.split.code.files import CodeFetcher
 from bot.features.split.earlier_work.mentions import list_repositories_meant_by_items
 from bot.features.split.names import resolve_repository_name
 from bot.features.split.passages import footer
-from bot.features.split.repositories import find_named_repositories, list_plan_repositories
+from bot.features.split.repositories import find_named_repositories, find_repository_words, list_plan_repositories
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import InputFile, ReadingCheckout
+from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
@@ -45,7 +46,10 @@ def find_source_file(plan: IssueId, audience: Audience) -> SourceFile | None:
 
 
 def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
-    """List the repositories of the plan, of its file, of a wish, and of the proposal that the wish revises."""
+    """List the repositories of the plan, of its file, of a wish, and of the proposal that the wish revises.
+
+    A library or user of one of them counts wherever the plan has its name, since the work may well be there.
+    """
 
     def resolve(name: str) -> RepoId | None:
         return resolve_repository_name(name, audience)
@@ -60,6 +64,9 @@ def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
         repos += find_named_repositories(brief.wish.words, resolve)
         earlier_issues = brief.wish.earlier.issues if brief.wish.earlier else ()
         repos += filter(None, (resolve(issue.repository) for issue in earlier_issues))
+    pairs = [{use.library, use.user} for use in list_uses(audience.state)]
+    tied = {repo for pair in pairs if not pair.isdisjoint(repos) for repo in pair}
+    repos += [repo for _, repo in find_repository_words(text, resolve) if repo in tied]
     return [*dict.fromkeys(repos)]
 
 
