@@ -98,7 +98,7 @@ def test_worker_reads_the_sentence_of_its_plan_once(language, title):
     prompt = render_quoted_part(context)
 
     assert [prompt.count(text) for text in ("Bake rye", sentence, "It is lumpy.", "f31fcf2")] == [1, 1, 1, 0]
-    assert "### agent\n\nIts whole text is quoted above.\n" in prompt
+    assert "### agent\n\nIt says only what the issue above quotes from it.\n" in prompt
 
 
 def test_plan_is_shown_if_the_issue_has_a_copy_of_only_a_part():

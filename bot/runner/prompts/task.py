@@ -449,7 +449,7 @@ def _quote_issue(issue: ContextEntry | ContextReport, noise: NoiseFilter) -> Ite
     title = noise.filter_title(issue.get("title") or "", description)
     if noise.is_copied_above(description):
         yield from _quote_texts(title, is_cut=False)
-        yield "Its whole text is quoted above.\n"
+        yield "It says only what the issue above quotes from it.\n"
     else:
         yield from _quote_texts(title, description, is_cut=issue.get("cut"))
 

@@ -206,7 +206,7 @@ def _render_tests_section(material: ReviewMaterial) -> Iterator[str]:
     proof = material.proof or CommitProof()
     comparison = proof.comparison or BaseComparison()
     if comparison.old_failures or comparison.unchecked_commands:
-        yield f"`{material.tests}` fails on this change, as on the base branch. You can run each command here.\n"
+        yield f"`{material.tests}` has no new failure on this change. You can run each command here.\n"
     else:
         yield f"`{material.tests}` has passed on this change. You can run it here.\n"
     yield from _render_names(_OLD_FAILURES_REMARK, comparison.old_failures, comparison.old_failure_count)
