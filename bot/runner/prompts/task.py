@@ -44,7 +44,8 @@ The current folder is a git worktree of {repository}, on a branch for this issue
   or fit the code to a test's inputs.
 - Change what a test expects only if the issue asks for that behaviour, or asks to make a failing test pass and its
   expectation is what is wrong. Then say which tests and why, in a paragraph of your summary that begins with
-  "{changed_tests}". If any other test seems wrong, leave it as it is, and ask. That is a good result.
+  "{changed_tests}". If any other test seems wrong, leave it as it is,
+  run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
 
 {decide}
@@ -93,7 +94,7 @@ Agents wrote this about the work that is in the pull request, the oldest first. 
 repair calls for another. If you change one, report that as a new decision.
 """
 _FAILED_TESTS_REMARK = """\
-If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask as described above, and exit.
+If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask, unless the rules let you correct it.
 """
 _ISSUE_EDITED_SECTION = """\
 ## The issue was edited

@@ -4,9 +4,11 @@ import pytest
 
 from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
 from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
+from bot.features.runs.verdicts.wording import word_verdict
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.record.proof import SuiteCounts
 from bot.text.agent_reports import find_reason_for_changed_tests
+from bot.vocabulary import Language
 from tests.runner.earlier_tests.harness import (
     ISSUE,
     UNITTEST,
@@ -164,6 +166,7 @@ async def test_retry_after_failed_tests_forbids_weakening_and_offers_to_ask(mach
 
     task, _, retry = prompt.read_text().partition("## The last attempt")
     assert "Never weaken tests" in task
+    assert "asks to make a failing test pass and its\n  expectation is what is wrong" in task
     assert f"ask '{ISSUE}' 'The test NAME seems wrong" in task
     assert "do not weaken them. If a test seems wrong, ask" in retry
 
@@ -290,3 +293,19 @@ async def test_check_on_github_annotates_the_line_of_the_changed_assertion(machi
 
 def list_verdict_checks(lab):
     return [check for check in lab.stage.world.store.checks.values() if check.name == VERDICT_CHECK_NAME]
+
+
+async def test_verdict_shows_a_corrected_expectation_with_the_agents_reason(machine):
+    push_to_base(machine, write_tests(price=1, tax=20))
+
+    await publish(machine, write_tests(price=1, tax=2), summary="CHANGED TESTS: The tax has always been 2.")
+
+    verdict = word_verdict(judge_issue([JudgedCommit(1, "abc", read_last_proof(machine))]), Language.ENGLISH)
+    reason = verdict.reasons[0]
+    failed, changed, *_, explained = reason.details
+    assert (verdict.result, reason.words.partition(".")[0]) == (
+        "not-checked",
+        "Commit abc changes tests that already fail on the base branch",
+    )
+    assert "test_tax" in failed.names[0]
+    assert (changed.names, explained.quote) == (("test_shop.py",), "The tax has always been 2.")
