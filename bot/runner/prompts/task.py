@@ -42,9 +42,9 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 - {tests}
 - Add tests for what you change. Never weaken tests: do not delete, skip or loosen one, narrow what the command runs,
   or fit the code to a test's inputs.
-- Change what a test expects only if the issue asks for that behaviour, or asks to make a failing test pass and its
-  expectation is what is wrong. Then say which tests and why, in a paragraph of your summary that begins with
-  "{changed_tests}". If any other test seems wrong, leave it as it is,
+- You may change or drop what a test expects in two cases: the issue asks for other behaviour, or it asks to make a
+  failing test pass whose expectation is wrong. Then say which tests and why, in a paragraph of your summary that
+  begins with "{changed_tests}". If any other test seems wrong, leave it as it is,
   run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
 

@@ -11,7 +11,7 @@ MAX_LISTED_NAMES = 50
 _MAX_NAME_CHARACTERS = 300
 _OLD_TESTS_CHARACTERS = 2_400
 """How much output explains the tests that already fail. All commands that name such tests share it."""
-_OLD_COMMAND_CHARACTERS = 300
+_OLD_COMMAND_CHARACTERS = 200
 """How much output explains a command that already fails and names no test, such as a linter."""
 
 

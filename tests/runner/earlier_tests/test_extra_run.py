@@ -166,7 +166,7 @@ async def test_retry_after_failed_tests_forbids_weakening_and_offers_to_ask(mach
 
     task, _, retry = prompt.read_text().partition("## The last attempt")
     assert "Never weaken tests" in task
-    assert "asks to make a failing test pass and its\n  expectation is what is wrong" in task
+    assert "asks to make a failing test pass whose expectation is wrong" in " ".join(task.split())
     assert f"ask '{ISSUE}' 'The test NAME seems wrong" in task
     assert "do not weaken them. If a test seems wrong, ask" in retry
 
