@@ -11,7 +11,7 @@ from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.pip import VENV_PYTHON, PipKit
 from tests.toolchains.kits.python import format_library_manifest, write_package
 from tests.toolchains.kits.python_backend import write_wheel
-from tests.toolchains.kits.uv import APP_MANIFEST, UvKit, UvPipKit
+from tests.toolchains.kits.uv import APP_MANIFEST, UvGitKit, UvKit, UvPipKit
 from tests.toolchains.python_harness import create_projects
 
 long = pytest.mark.long
@@ -301,7 +301,7 @@ def test_index_that_the_project_adds_counts_with_uv_but_not_with_pip(projects, a
 
 
 @long
-@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+@pytest.mark.parametrize("projects", [UvGitKit, PipKit], indirect=True)
 @pytest.mark.parametrize("name", ["index-url", "archive", "uv-index"])
 def test_build_takes_no_namesake(projects, addresses, name):
     manifest = format_library_manifest("1.1.0").replace("requires = []", 'requires = ["acme-base"]')
@@ -315,6 +315,7 @@ def test_build_takes_no_namesake(projects, addresses, name):
 
     if name == "uv-index" and isinstance(projects.kit, UvKit):
         projects.link(projects.kit.setup)
+        check_refusal(projects, "acme-base for their build", is_like_pins=True)
     else:
         check_refusal(projects, "acme-base for their build")
 

@@ -53,7 +53,7 @@ def plan_python_link(
         stand_in.pin.package: {
             **_describe_origin(stand_in, versions),
             "sources": [asdict(source) for source in sources.named[stand_in.pin.package]],
-            "index_options": list_index_options(request.files, [stand_in]) if environment.uses_uv else [],
+            "index_options": _list_build_indexes(request, stand_in) if environment.uses_uv else [],
             "new_build_requirements": list_new_build_requirements(
                 request, stand_in, from_indexes, uses_uv=environment.uses_uv
             ),
@@ -104,6 +104,12 @@ def _describe_origin(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str
         "version": pin.current if has_version else versions.get(pin.package, "0.0.0"),
         "build_folder": locate_build(pin.package),
     }
+
+
+def _list_build_indexes(request: LinkRequest, stand_in: StandIn) -> list[str]:
+    # The project's installer builds a git pin itself. A release comes built.
+    is_built_by_project = request.is_like_pins and stand_in.pin.kind is PinKind.COMMIT
+    return [] if is_built_by_project else list_index_options(request.files, [stand_in])
 
 
 def _plan_build(

@@ -136,6 +136,8 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
     options = gather_index_options(plan.install_commands)
     wheels = []
     for sibling in plan.siblings:
+        # A ready-made wheel may have been built with an index that the installer of a git pin will lack.
+        check_build_sources(sibling, options, uses_uv=plan.uses_uv)
         file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=plan.uses_uv)
         wheels.append(read_wheel(sibling, file))
     replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
@@ -297,12 +299,20 @@ def copy_package(origin: Origin, scratch: Path) -> Path:
     return copy / origin.subfolder
 
 
+def check_build_sources(origin: Origin, options: list[str], *, uses_uv: bool) -> list[str]:
+    """Return the options for the build of ``origin``. Raises LinkError if it could install a namesake."""
+    needed = origin.new_build_requirements
+    if not needed:
+        return options
+    options, places = check_indexes([origin], [*origin.index_options, *options], uses_uv=uses_uv)
+    places += [source["place"] for source in origin.sources if source["packages"] in needed]
+    if places:
+        raise LinkError(explain_refusal(f"they need {', '.join(needed)} for their build", places))
+    return options
+
+
 def build_wheel(origin: Origin, options: list[str], scratch: Path, *, uses_uv: bool) -> Path:
-    if needed := origin.new_build_requirements:
-        options, places = check_indexes([origin], [*origin.index_options, *options], uses_uv=uses_uv)
-        places += [source["place"] for source in origin.sources if source["packages"] in needed]
-        if places:
-            raise LinkError(explain_refusal(f"they need {', '.join(needed)} for their build", places))
+    options = check_build_sources(origin, options, uses_uv=uses_uv)
     source = copy_package(origin, scratch)
     output = Path(tempfile.mkdtemp(dir=scratch))
     if uses_uv:
@@ -432,10 +442,17 @@ def resolve(plan: LinkPlan, command: list[str], held: dict[str, str], scratch: P
         try:
             run(problem, [*command, *(["--refresh"] if plan.uses_uv else [])], variables)
         except LinkError as error:
-            output = str(error).rpartition("\n")[0].lower().replace("_", "-")
-            if any(f"{name}<0" in output for name in held):
-                raise LinkError(f"{error} {NAMESAKE_WARNING}") from None
-            raise
+            raise LinkError(f"{error}{name_held_sources(plan, held, str(error).replace(problem, ''))}") from None
+
+
+def name_held_sources(plan: LinkPlan, held: dict[str, str], output: str) -> str:
+    """Return where the siblings name the sources of those packages ``held`` that may have stopped the installer."""
+    # pip does not say which constraint it could not meet.
+    blamed = {name for name in held if name in output or "ResolutionImpossible" in output}
+    places = {
+        source["place"] for sibling in plan.siblings for source in sibling.sources if source["packages"] in blamed
+    }
+    return f" The source is in {', '.join(sorted(places))}. {NAMESAKE_WARNING}" if places else ""
 
 
 def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
