@@ -107,3 +107,22 @@ def test_reviewer_gets_each_answered_question_before_its_answer():
 
     assert "### question, agent\n\n> Oak or pine?\n\n### answer, maintainer\n\n> The first\n" in prompt
     assert "Nobody answered this" not in prompt
+
+
+def test_reviewer_is_asked_to_check_a_corrected_expectation():
+    check = EarlierTestsCheck(EarlierTestsOutcome.FAILED_BEFORE, ("test_legs",), changed_files=("test_table.py",))
+    material = ReviewMaterial(
+        item="shop/api#1", context={}, criteria=["A"], diff="", start="abc", tests="pytest", proof=CommitProof(check)
+    )
+
+    remark = render_review_prompt(material).partition("The change edits tests that failed before it.")[2]
+
+    assert "> test_legs\n" in remark
+    assert "> test_table.py\n" in remark
+
+
+@pytest.mark.parametrize(("criterion", "is_explained"), [("Whole plan: It is oak", True), ("It is oak", False)])
+def test_shared_criteria_are_explained_only_if_there_is_one(criterion, is_explained):
+    material = ReviewMaterial(item="shop/api#1", context={}, criteria=[criterion], diff="", start="abc")
+
+    assert ("is shared with other issues" in render_review_prompt(material)) is is_explained
