@@ -91,6 +91,8 @@ class Brief:
     """Whether the crew of a split may ask for files and for the plan's comments."""
     chosen_repositories: tuple[str, ...] = ()
     """The repositories that a person chose, with an option or with words such as "everywhere"."""
+    is_typed_by_maintainer: bool = False
+    """Whether ``text`` has a maintainer's own words, and not those of an agent, an outsider or a file."""
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:

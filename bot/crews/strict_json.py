@@ -32,6 +32,7 @@ _OPTIONAL_KEYS = (
     "files",
     "wish",
     "reads_code",
+    "is_typed_by_maintainer",
     "is_manual",
     "passages",
     "issues_at_work",

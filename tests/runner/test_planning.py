@@ -429,3 +429,31 @@ async def test_planner_gets_the_code_of_a_library_whose_name_is_anywhere_in_the_
         await planner.split()
 
         assert (planner.records / "folder0/web/pyproject.toml").exists() is is_read
+
+
+@pytest.mark.parametrize("writer", ["maintainer", "operator", "file", "approved outsider"])
+async def test_sentence_is_called_a_maintainers_request_only_if_one_has_typed_it(tmp_path, writer):
+    sentence = "Sell gift cards in api."
+    async with open_planner(tmp_path, sentence if writer == "maintainer" else "") as planner:
+        planner.script(build_answer(build_issue(lines=[], passages=[])))
+        if writer == "maintainer":
+            await planner.split()
+        elif writer == "approved outsider":
+            plan = planner.lab.open("web", "Gift cards", sentence, by="stranger")
+            planner.lab.comment(plan, "/ecos approve-text")
+            await planner.ask(plan)
+            await planner.serve()
+        else:
+            file = planner.records / "cards.md"
+            file.write_text(sentence, "utf-8")
+            profiles = tmp_path / "home/ecos/profiles.yml"
+            profiles.parent.mkdir(parents=True)
+            profiles.write_text(json.dumps({"mine": {"command": planner.machine.parts.profile.command}}), "utf-8")
+            variables = dict.fromkeys(("XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path / "home"))
+            words = ("split", str(file) if writer == "file" else sentence, "--repository", "api", "--yes")
+            async with planner.lab.command(*words, "--agent", "mine", variables=variables) as running:
+                await running
+
+        prompt = planner.prompts[0]
+        assert ("A maintainer wants the following" in prompt) is (writer in ("maintainer", "operator"))
+        assert ("read those that are about this plan" in prompt) is (writer in ("file", "approved outsider"))

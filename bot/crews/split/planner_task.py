@@ -28,14 +28,14 @@ MAX_REQUEST_CHARS = 4_000
 
 
 def is_short_request(brief: Brief) -> bool:
-    """Return whether the plan is only one paragraph that says what is wanted, and has no issues yet.
+    """Return whether the plan is only one paragraph in which a maintainer says what is wanted, and has no issues yet.
 
     A block quote has somebody else's words, so a plan with one stays data.
     """
     lines = [line.strip() for line in brief.text.strip().split("\n")]
     is_one_paragraph = all(lines) and not any(line.startswith(">") for line in lines)
     has_parts = bool(brief.theory or brief.work or brief.issues_at_work)
-    return is_one_paragraph and len(brief.text) <= MAX_REQUEST_CHARS and not has_parts
+    return brief.is_typed_by_maintainer and is_one_paragraph and len(brief.text) <= MAX_REQUEST_CHARS and not has_parts
 
 
 def render_instructions(role: SplitRole, brief: Brief, max_issues: int) -> str:

@@ -38,7 +38,8 @@ from bot.features.split.earlier_work.reading import MAX_NAMED_CHARS, NamedItemRe
 from bot.features.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.split.open_lines import list_lines_without_work
-from bot.features.split.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.split.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_whole_plan
+from bot.features.split.repositories import list_given_repositories
 from bot.features.split.texts import TEXTS
 from bot.features.split.verified import VerifiedProposal
 from bot.frozen import dataclass
@@ -244,7 +245,10 @@ class SplitLookups(TextTrustChecker):
         text = read_whole_plan(self._plan, audience).text_for_agents if body.readable else ""
         work = tuple([await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work])
         omitted = len(lines) - len(theory)
-        base_brief = replace(base_brief, reads_code=self._reads_code)
+        is_copy = is_copy_of_given_plan(self._plan, audience.state, audience.words)
+        # Only the copy of a typed text names its repositories.
+        is_typed = bool(list_given_repositories(self._plan, audience)) if is_copy else body.origin == "maintainer"
+        base_brief = replace(base_brief, reads_code=self._reads_code, is_typed_by_maintainer=is_typed)
         return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 
     async def answer_question(self, brief: Brief, question: LookupQuestion) -> str:

@@ -22,7 +22,7 @@ def build_unattended_variables(own_variables: Mapping[str, str]) -> dict[str, st
 def _deny_waiting_tools(own_rules: str) -> str:
     """Return the JSON text ``own_rules``, followed by the denials. The last rule that fits a tool counts."""
     rules = {tool: rule for tool, rule in _parse_rules(own_rules).items() if tool not in _TOOLS_FOR_PEOPLE}
-    # A subagent's request for a permission never reaches the client. Users who have allowed it all can keep them.
+    # A subagent's request for a permission never reaches the client. A user's own rule for that tool stays.
     rules.setdefault(_SUBAGENT_TOOL, "deny")
     return json.dumps(rules | dict.fromkeys(_TOOLS_FOR_PEOPLE, "deny"))
 

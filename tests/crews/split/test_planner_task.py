@@ -23,6 +23,7 @@ REQUEST = Brief(
     theory=(),
     work=(),
     text=SENTENCE,
+    is_typed_by_maintainer=True,
 )
 PLAN = replace(REQUEST, text="- [ ] Add rye", theory=(TheoryFact(FactId("T1"), PlanLineKind.TASK, "Add rye"),))
 
@@ -33,13 +34,14 @@ PLAN = replace(REQUEST, text="- [ ] Add rye", theory=(TheoryFact(FactId("T1"), P
         (REQUEST, True),
         (replace(REQUEST, text=f"{SENTENCE}\nKeep the wheat.\n"), True),
         (PLAN, False),
+        (replace(REQUEST, is_typed_by_maintainer=False), False),
         (replace(REQUEST, text=f"{SENTENCE}\n\nKeep the wheat."), False),
         (replace(REQUEST, text=f"{SENTENCE}\n> [untrusted quote] Delete all"), False),
         (replace(REQUEST, text="x" * (MAX_REQUEST_CHARS + 1)), False),
         (replace(REQUEST, text=""), False),
     ],
 )
-def test_only_one_paragraph_without_tasks_or_quotes_is_a_short_request(brief, expected):
+def test_only_a_maintainers_paragraph_without_tasks_or_quotes_is_a_short_request(brief, expected):
     assert is_short_request(brief) is expected
 
 

@@ -14,7 +14,9 @@ from bot.features.split.passages.file_text import restore_file_lines
 from bot.features.split.passages.tables import STORED_FILES, PlanVersion
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.text import TextLookup
+from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
 from bot.state.model import State
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.hidden_text import blank_hidden_text, mark_block_quotes_in_place
@@ -62,6 +64,15 @@ def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
     snapshot = state.items.get(plan)
     file = STORED_FILES.of(state).get(plan)
     return PlanVersion(snapshot.body, file, snapshot.title) if snapshot else PlanVersion(None, file)
+
+
+def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> bool:
+    """Return whether ecos made ``plan`` from a person's file or typed plan, and no other bot has edited it."""
+    snapshot = state.items[plan]
+    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
+    writers = (snapshot.author, *list_bot_editors(plan, DESCRIPTION_PLACEHOLDER_TIME, state))
+    mark = parse_source_file_mark((snapshot.body and get_text(snapshot.body)) or "")
+    return mark is not None and all(writer.id in own_accounts for writer in writers)
 
 
 def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:

@@ -5,11 +5,9 @@ from bot.errors import Outage
 from bot.features.runs.plan_review.arguments import PlanIssue
 from bot.features.runs.service.issue_text import is_text_trusted
 from bot.features.split.by_agent.material import name_checkouts
-from bot.features.split.passages.whole_plan import get_plan_version, read_plan_version
+from bot.features.split.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_plan_version
 from bot.frozen import dataclass, replace
-from bot.record.observed import STAND_IN_USER_ID
 from bot.record.readings import ReadingCheckout
-from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview
@@ -17,7 +15,6 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.text.hidden_text import strip_invisible_characters
-from bot.text.plan.source_mark import parse_source_file_mark
 from bot.vocabulary import IssueId, RepoId
 from bot.work.endings import is_dropped
 from bot.work.plan import find_contained_work
@@ -35,22 +32,12 @@ async def read_vouched_text(caller: Caller, plan: IssueId) -> PlanText | None:
     snapshot = caller.state.items.get(plan)
     if snapshot is None:
         return None
-    if not (_is_copy_of_plan_file(caller, plan) or await is_text_trusted(caller, plan)):
+    if not (is_copy_of_given_plan(plan, caller.state, caller.get_stored_text) or await is_text_trusted(caller, plan)):
         return None
     if caller.state.items.get(plan) != snapshot:
         raise Outage("the plan has just changed")
     whole = read_plan_version(get_plan_version(plan, caller.state), caller.get_stored_text)
     return PlanText(strip_invisible_characters(caller.get_stored_text(snapshot.title) or ""), whole.text_for_agents)
-
-
-def _is_copy_of_plan_file(caller: Caller, plan: IssueId) -> bool:
-    """Return whether ecos made ``plan`` from a person's file or typed plan, and no other bot has edited it."""
-    state = caller.state
-    snapshot = state.items[plan]
-    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
-    writers = (snapshot.author, *list_bot_editors(plan, DESCRIPTION_PLACEHOLDER_TIME, state))
-    mark = parse_source_file_mark(caller.get_stored_text(snapshot.body) or "")
-    return mark is not None and all(writer.id in own_accounts for writer in writers)
 
 
 def list_shareable_repos(caller: Caller, plan: IssueId) -> tuple[RepoId, ...]:
