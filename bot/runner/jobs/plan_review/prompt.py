@@ -6,6 +6,7 @@ from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.readings import INPUT_FOLDER
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.prompts.noise import NoiseFilter
 from bot.runner.prompts.task import format_block_quote
 from bot.vocabulary import Language
 
@@ -28,7 +29,8 @@ and edit what you like here: nothing is kept. Do not repair the work. Nobody can
 2. Read the diffs, and find each of these things in the code. One may have been lost when the plan was split.
 3. Where the work of two issues or repositories meets, compare both sides: names, arguments, routes, fields, types,
    units, errors, settings and stored data. Look for new code that nothing calls, and for one thing built twice.
-4. Follow the plan's main uses from end to end. Run them if you can, with the copies in place of pinned packages.
+4. Follow the plan's main uses from end to end. Run them if you can. The commands below install the pinned packages,
+   so put the copies in their place. Each issue has been tested already, and some commands may have failed before.
 5. Confirm each suspicion before you report it.
 
 ## What to report
@@ -66,8 +68,10 @@ def render_plan_prompt(job: PlanReviewJob, author: AgentLaunchProfile, answer_fi
     )
     issues = (f"{issue.item} ({issue.standing}): {issue.title}" for issue in job.issues)
     if len(job.text) > MAX_QUOTED_PLAN_CHARS:
+        title = job.title
         plan = f"It is long, so read it in the file `{INPUT_FOLDER}/{PLAN_FILE}`.\n"
     else:
+        title = NoiseFilter().filter_title(job.title, job.text)
         plan = format_block_quote(job.text)
     return "\n".join(
         (
@@ -77,7 +81,7 @@ def render_plan_prompt(job: PlanReviewJob, author: AgentLaunchProfile, answer_fi
             "\n## The issues\n",
             format_block_quote("\n".join(issues)),
             "## The plan\n",
-            format_block_quote(job.title),
+            format_block_quote(title),
             plan,
         )
     )
