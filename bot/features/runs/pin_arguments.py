@@ -73,6 +73,8 @@ class FailedCommand(Struct, frozen=True):
     command: CommandText
     unreadable: RepositoryName = ""
     """The git dependency that the command had no access to, if that is the cause."""
+    is_link: bool = False
+    """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

@@ -112,5 +112,5 @@ class FailureJudge:
 
 def _blame_set_up(base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
     detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
-    failed_command = FailedCommand(failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200])
+    failed_command = FailedCommand(failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200], failure.is_link)
     return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

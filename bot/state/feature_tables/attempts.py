@@ -123,6 +123,8 @@ class SetUpFault:
     command: TextId
     unreadable: TextId | None = None
     """The name of the git dependency that the command had no access to, if that is the cause."""
+    is_link: bool = False
+    """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -97,7 +97,9 @@ async def test_link_that_fails_uses_no_attempt_and_is_named(tmp_path):
         assert await plan.run_once() == ["pull-request", "setup-failed"]
 
         assert plan.read_prompts() == []
-        assert "ls ../api/missing" in await plan.run_command("brief")
+        brief = (await plan.run_command("brief")).replace("`", "")
+        assert "a library cannot be linked into it with ls ../api/missing" in brief
+        assert "Fix the branch" not in brief
 
 
 async def test_private_dependency_is_not_served_to_a_public_repository_and_access_is_named(tmp_path):

@@ -425,7 +425,7 @@ class RunService:
             return call, []
         command = self._calls.build_text(failed.command, call.item)
         if not failed.unreadable:
-            return replace(call, set_up_fault=SetUpFault(command.id)), [command]
+            return replace(call, set_up_fault=SetUpFault(command.id, is_link=failed.is_link)), [command]
         unreadable = self._calls.build_text(failed.unreadable, call.item)
         fault = SetUpFault(command.id, unreadable.id)
         return replace(call, set_up_fault=fault), [command, unreadable]
