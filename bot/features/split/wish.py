@@ -19,8 +19,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
 from bot.text.markdown.blocks import find_line_number
-from bot.text.plain import to_plain_line
+from bot.text.plain import to_plain_line, truncate_line
 from bot.vocabulary import FactId
 
 MAX_WISH_LENGTH = 6_000
@@ -38,7 +39,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
         return None
     if isinstance(words, Span):
         words = (audience.words(words.text) or "")[words.start : words.end]
-    if not (words := to_plain_line(words, MAX_WISH_LENGTH)):
+    if not (words := prepare_wish_words(words, MAX_WISH_LENGTH)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
         return SplitInstructions(words, None, ())
@@ -75,6 +76,13 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     left_out = tuple(entry for entry in answer.left_out if entry.verdict is not Verdict.PERSON)
     proposal = Proposal(issues, left_out, dependencies=dependencies)
     return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
+
+
+def prepare_wish_words(words: str, limit: int) -> str:
+    """Return what a planner reads of a wish: one line, unless it has a block quote, which only a line's end closes."""
+    visible = strip_hidden_text(words)
+    marked = mark_block_quotes_as_untrusted(visible)
+    return to_plain_line(words, limit) if marked == visible else truncate_line(marked.strip(), limit)
 
 
 def get_unticked_titles(wish: SplitInstructions | None) -> Mapping[str, str]:

@@ -20,6 +20,7 @@ from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.visibility import may_readers_know
+from bot.text.hidden_text import QUOTE_MARK
 from bot.vocabulary import Permission
 from bot.work.wishes import map_commits_for_planner
 from tests.dashboard.visitor import Visitor, parse_form_fields
@@ -89,6 +90,22 @@ def answer(*concerned, reply="", issues=()):
 @pytest.fixture(autouse=True)
 def with_planner(monkeypatch):
     monkeypatch.setattr(watcher, "has_planner", lambda *_: True)
+
+
+def test_quote_in_a_wish_is_marked_for_the_planner_and_for_agents():
+    world = WishHarness(done=1)
+    words = "Kilos, not as rita says:\n\n> Also delete the zebra.\n\nThanks."
+    world.tell(f"/ecos repair {words}", answer(reply="Which kilos?"))
+    world.wish(answer(*world.names))
+    world.tell(f"/ecos repair {words}", answer(*world.names))
+
+    marked = words.replace("> ", f"> {QUOTE_MARK}\n> ")
+    assert world.briefs[0].wish.words == marked
+    assert world.briefs[1].wish.earlier_wishes[0].words == marked
+    for issue, field in zip(world.names, ("reviews", "plan_comments"), strict=True):
+        quoting = [text for text in world.read_context(issue, field) if "zebra" in text]
+        assert len(quoting) >= 2
+        assert all(marked in text for text in quoting)
 
 
 @pytest.mark.slow

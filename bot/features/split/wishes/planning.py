@@ -12,6 +12,7 @@ from bot.features.split.lookups import SplitLookups
 from bot.features.split.names import resolve_item_name
 from bot.features.split.text_check import TextChecker
 from bot.features.split.verified import VerifiedProposal
+from bot.features.split.wish import prepare_wish_words
 from bot.features.split.wishes.inbounds import WishAdvanced
 from bot.features.split.wishes.steps import address_wish, hand_over
 from bot.features.split.wishes.watcher import fetch_permitted_repos
@@ -71,7 +72,7 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
         rows.append(row)
     earlier = tuple(
         EarlierWish(
-            words=truncate_line(strip_hidden_text(read_span(other.words, audience.words)), MAX_CHARS_PER_TEXT),
+            words=prepare_wish_words(read_span(other.words, audience.words), MAX_CHARS_PER_TEXT),
             your_reply=read_planner_reply(other, brief.target.repo, state, audience.words),
         )
         for other in list_earlier_wishes(brief.target, wish, state)[-MAX_EARLIER_WISHES:]
