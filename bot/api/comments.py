@@ -3,16 +3,17 @@
 from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
-from bot.api.remarks import has_words_for_thread, strip_remarks_for_others
+from bot.api.remarks import ThreadReader, has_words_for_thread, strip_remarks_for_others
 from bot.commands.parser import parse_commands
 from bot.errors import Outage
 from bot.frozen import dataclass, replace
-from bot.github import changes, reader
+from bot.github import changes
 from bot.github.changes import ChangedComment, Review
 from bot.github.feedback import LineComment
 from bot.github.objects import NOBODY, Comment, to_actor, to_instant
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, Outcome
+from bot.github.reader import build_next_page_call, build_repository_path, parse_if_present
 from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.comment import CommentKind, make_comment_id
@@ -38,11 +39,12 @@ class ListedComment:
     at: Instant
     editors: tuple[Actor, ...]
     """The bot that edited the comment last, if any. The log lacks the edits before the import, and the newest ones."""
+    reader: ThreadReader | None = None
 
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
         """Return the comment's text with its origin, and without the remarks for other items."""
         passage = await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
-        return replace(passage, source=strip_remarks_for_others(self.body, self.item, passages.state))
+        return replace(passage, source=strip_remarks_for_others(self.body, self.item, passages.state, self.reader))
 
     async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
         """Return the comment's text if only people with rights wrote it, and else None.
@@ -67,9 +69,9 @@ class CommentThread:
     """Which comments are missing, or why. It is None if the thread is complete."""
 
 
-def is_worth_reading(comment: AnyComment, thread: IssueId, state: State) -> bool:
+def is_worth_reading(comment: AnyComment, thread: IssueId, state: State, reader: ThreadReader | None = None) -> bool:
     """Tell whether the agents of ``thread`` should read a text: not what ecos wrote, nor a mere command."""
-    return not is_by_ecos(comment, state) and has_words_for_thread(comment.body or "", thread, state)
+    return not is_by_ecos(comment, state) and has_words_for_thread(comment.body or "", thread, state, reader)
 
 
 def is_by_ecos(comment: AnyComment, state: State) -> bool:
@@ -85,12 +87,14 @@ def has_command(text: str, state: State) -> bool:
     return bool(state.app and parse_commands(text, get_thread_grammar(state, state.app, None)))
 
 
-def has_words_of_person(text: str, thread: IssueId, state: State, *, counts_remarks: bool) -> bool:
+def has_words_of_person(
+    text: str, thread: IssueId, state: State, reader: ThreadReader | None = None, *, counts_remarks: bool
+) -> bool:
     """Return whether a person says something in ``text`` besides commands.
 
     With ``counts_remarks``, a remark for the item of ``thread`` counts too, since ecos may have refused it.
     """
-    return is_by_person(text) and has_words_for_thread(text, thread, state, counts_remarks=counts_remarks)
+    return is_by_person(text) and has_words_for_thread(text, thread, state, reader, counts_remarks=counts_remarks)
 
 
 def get_comment_id(text: Comment | Review) -> CommentId:
@@ -101,15 +105,15 @@ def get_comment_id(text: Comment | Review) -> CommentId:
     )
 
 
-async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread:
+async def fetch_thread(item: IssueId, state: State, send: Send, reader: ThreadReader | None = None) -> CommentThread:
     """Fetch the comments of ``item``, without those of ecos, mere commands, and remarks for other items."""
     home = state.repositories.get(item.repo)
     if home is None or home.installation is None:
         return CommentThread(())
-    path = f"{reader.build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
+    path = f"{build_repository_path(home.snapshot.name)}/issues/{item.number}/comments"
     first = Call(home.installation, "GET", path, (("per_page", "100"),))
     fetched, missing = await _fetch_pages(first, send)
-    comments = [comment for comment in fetched if is_worth_reading(comment, item, state)]
+    comments = [comment for comment in fetched if is_worth_reading(comment, item, state, reader)]
     editors = await _fetch_editors(home.installation, comments, send)
     listed = (
         ListedComment(
@@ -119,6 +123,7 @@ async def fetch_thread(item: IssueId, state: State, send: Send) -> CommentThread
             to_actor(comment.user),
             to_instant(comment.created_at),
             editors.get(comment.node_id, ()),
+            reader,
         )
         for comment in reversed(comments)
     )
@@ -133,8 +138,8 @@ async def _fetch_pages(call: Call, send: Send) -> tuple[list[ChangedComment], st
     try:
         for _ in range(MAX_COMMENT_PAGES):
             outcome = await send(call)
-            comments += reader.parse_if_present(outcome, list[ChangedComment], "comments") or ()
-            if (next_call := reader.build_next_page_call(call, outcome)) is None:
+            comments += parse_if_present(outcome, list[ChangedComment], "comments") or ()
+            if (next_call := build_next_page_call(call, outcome)) is None:
                 return comments, None
             call = next_call
     except Outage:

@@ -1,41 +1,107 @@
 """Takes out of a comment the remarks that are for other items than its thread's. Pure.
 
-The request that such a remark has made records its addressee and its words, and only that brings it to an agent.
+The request that such a remark has made records its addressee and its words, and brings it to an agent. A remark that
+has made none stays in the comment, but only for the agent that it names.
 """
+
+from collections.abc import Iterator
 
 from bot.commands.parser import ParsedLine, parse_commands
 from bot.commands.remarks import Remark
+from bot.frozen import dataclass
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_mention
 from bot.record.snapshots import RepositorySnapshot
+from bot.record.text import Span, TextLookup, read_span
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
+from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.vocabulary import IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class ThreadReader:
+    """The agent of ``issue``, for which a thread is read."""
+
+    issue: IssueId
+    get_text: TextLookup
 
 
 def list_remarks(text: str, thread: IssueId, state: State) -> list[Remark]:
     return [line.remark for line in _parse_comment(text, thread, state) if line.remark]
 
 
-def is_for_thread(remark: Remark, thread: IssueId, state: State) -> bool:
-    """Return whether ``remark`` is for the item on which it was written."""
+def find_addressee(remark: Remark, thread: IssueId, state: State) -> IssueId | None:
+    """Return the item that ``remark`` is for, or None if its repository is unknown."""
     if remark.target is None:
-        return True
+        return thread
     found = look_up_mention(remark.target, _get_repository(thread, state), state)
-    return found is not None and found[1] == thread
+    return found[1] if found else None
 
 
-def strip_remarks_for_others(text: str, thread: IssueId, state: State) -> str:
-    """Return the comment ``text`` as the agents that read ``thread`` get it."""
-    remarks = (remark for remark in list_remarks(text, thread, state) if not is_for_thread(remark, thread, state))
-    passages = [(remark.start, remark.end) for remark in remarks]
+def is_addressed(issue: IssueId, addressee: IssueId | None, state: State) -> bool:
+    """Return whether a remark for ``addressee`` is for the agent of ``issue``."""
+    return addressee in (issue, *find_closing_items(issue, state))
+
+
+def list_unrecorded_remarks(text: str, thread: IssueId, state: State, get_text: TextLookup) -> list[Remark]:
+    """List the remarks of a comment whose words are in no request, repair or wish for their addressee.
+
+    ecos has refused them, or they come from an edit that ran no command.
+    """
+    unrecorded = []
+    for remark in list_remarks(text, thread, state):
+        addressee = find_addressee(remark, thread, state)
+        spans = _list_recorded_words(addressee, state) if addressee else ()
+        if remark.words and all(read_span(span, get_text).split() != remark.words.words.split() for span in spans):
+            unrecorded.append(remark)
+    return unrecorded
+
+
+def _list_recorded_words(addressee: IssueId, state: State) -> Iterator[Span]:
+    yield from (wish.words for wish in list_wishes(addressee, state))
+    issues = {addressee}
+    for pull in (addressee, *find_closing_items(addressee, state)):
+        requests = list_open_repair_requests(pull, state)
+        yield from (request.wish.words for request in requests if request.wish and request.issue in (None, addressee))
+        if find_joined_pull(addressee, state) != pull:  # Any of its issues may have made the repair.
+            issues.update(list_issues_closed_by(pull, state))
+    for run in filter(None, map(AGENT_RUNS.of(state).get, issues)):
+        yield from (trigger.wish for attempt in run.attempts for trigger in attempt.triggers if trigger.wish)
+
+
+def _list_unrecorded_for(reader: ThreadReader | None, text: str, thread: IssueId, state: State) -> Iterator[Remark]:
+    if reader is None:
+        return
+    for remark in list_unrecorded_remarks(text, thread, state, reader.get_text):
+        addressee = find_addressee(remark, thread, state)
+        if addressee == thread or is_addressed(reader.issue, addressee, state):
+            yield remark
+
+
+def strip_remarks_for_others(text: str, thread: IssueId, state: State, reader: ThreadReader | None = None) -> str:
+    """Return the comment ``text`` as ``reader`` gets it, or without one, as all agents that read ``thread`` may."""
+    kept = [*_list_unrecorded_for(reader, text, thread, state)]
+    passages = [
+        (remark.start, remark.end)
+        for remark in list_remarks(text, thread, state)
+        if remark not in kept and find_addressee(remark, thread, state) != thread
+    ]
     return _cut_passages(text, passages).strip() if passages else text
 
 
-def has_words_for_thread(text: str, thread: IssueId, state: State, *, counts_remarks: bool = True) -> bool:
-    """Return whether a comment says more than commands, and remarks for other items."""
+def has_words_for_thread(
+    text: str, thread: IssueId, state: State, reader: ThreadReader | None = None, *, counts_remarks: bool = True
+) -> bool:
+    """Return whether a comment says more than commands, and remarks that ``reader`` does not get in ``thread``."""
     lines = _parse_comment(text, thread, state)
     remarks = [line.remark for line in lines if line.remark]
-    if counts_remarks and any(remark.words and is_for_thread(remark, thread, state) for remark in remarks):
+    if counts_remarks and any(remark.words and find_addressee(remark, thread, state) == thread for remark in remarks):
+        return True
+    if remarks and any(_list_unrecorded_for(reader, text, thread, state)):
         return True
     passages: list[ParsedLine | Remark] = [*lines, *remarks]
     rest = _cut_passages(text, [(passage.start, passage.end) for passage in passages])

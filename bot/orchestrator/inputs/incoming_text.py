@@ -45,6 +45,7 @@ from bot.record.link import Origin
 from bot.record.observed import OTHER_STAND_IN_USER_ID, AppIdentitySeen
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot
+from bot.state.feature_tables.approvals import list_bot_editors
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
@@ -91,7 +92,7 @@ class IncomingText:
     created: Instant | None = None
     """When the first version of the text was written, if its commands count from then."""
     has_other_author: bool = False
-    """Whether the writer changed somebody else's comment."""
+    """Whether the writer changed somebody else's comment, or one that a bot has edited."""
 
     @property
     def written_at(self) -> Instant:
@@ -425,6 +426,7 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
     if is_deleted or own_user in (comment.author.id, writer.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
         return ()
     listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(origin, state)
+    bot_editors = list_bot_editors(origin.item, comment.created_at, state) if inbound.edited else []
     return (
         IncomingText(
             origin,
@@ -440,6 +442,6 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
             newer=statement is not None and statement.written_at < comment.updated_at,
             listed=listed,
             created=comment.created_at if listed else None,
-            has_other_author=writer.id != comment.author.id,
+            has_other_author=writer.id != comment.author.id or bool(bot_editors),
         ),
     )

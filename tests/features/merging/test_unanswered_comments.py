@@ -175,19 +175,20 @@ def test_words_of_a_refused_repair_and_of_an_approval_are_unanswered_until_an_ag
     harness = TalkHarness()
     job, _ = harness.start_agent()
     early = [f"/ecos repair {WORDS}", f"/ecos repair {job.item} Round it."]
-    for text in ("/ecos repair #999 Not here.", f"/ecos repair {job.item}", *early):
+    astray = "/ecos repair #999 Not here."
+    for text in (astray, f"/ecos repair {job.item}", *early):
         harness.comment_and_settle("anna", harness.issue, text)
     refusal = harness.list_reply_texts(harness.issue)[-1]
     pull = parse_issue_name(harness.join(job))
     harness.act(acts.Review("tom", pull.repo, pull.number, "Fine, but rename x.", verdict="approved"))
-    assert harness.list_unanswered() == ["Fine, but rename x.", *early]
+    assert harness.list_unanswered() == ["Fine, but rename x.", astray, *early]
     assert "has no pull request yet" in refusal
 
     harness.comment("anna", harness.issue, "/ecos repair Why?")
     job, prompt = harness.start_agent()
     harness.end(job, AgentAttemptEnding.REPLIED, reply="It does so already.")
     assert all(words in prompt for words in (WORDS, "Round it.", "rename x"))
-    assert harness.list_unanswered() == []
+    assert harness.list_unanswered() == [astray]
     (answer,) = Visitor(harness, "anna").json(harness.review_path)["conversation"]["answered_unchanged"]
     assert sorted(answer["remarks"]) == ["Fine, but rename x.", "Round it.", WORDS, "Why?"]
 

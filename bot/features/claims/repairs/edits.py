@@ -1,4 +1,4 @@
-"""Keeps the requests of a comment in step with its author's edits. Pure.
+"""Keeps the requests of a comment in step with the edits of the people who made them. Pure.
 
 Polling runs no command of an edit, so this is its only way to the agent.
 """
@@ -22,9 +22,9 @@ from bot.vocabulary import IssueId
 
 
 def follow_edit(inbound: Inbound, situation: Situation) -> Decision:
-    """Give each request of an edited comment its new words, or withdraw it if its remark is gone or was made again."""
+    """Give each request of a comment's editor its new words, or withdraw it if its remark is gone or was made again."""
     update = next((text for text in situation.heard if text.incoming.edited and text.incoming.origin.comment), None)
-    if update is None or not update.stands or update.incoming.has_other_author:
+    if update is None or not update.stands:
         return EMPTY_DECISION
     facts = []
     for pull in _list_pulls_of_edit(inbound, situation.known):
@@ -40,7 +40,8 @@ def _update_requests(repair: RepairState, update: TextUpdate, cause: str) -> Ite
     run_again = {line.start for line in update.reading.placed}
     unmatched = [line.remark for line in update.commands if line.remark and line.start not in run_again]
     for request in repair.requests:
-        if not _is_made_at(request, origin) or request.key.startswith(f"{ASKED_KEY_PREFIX}{cause}:"):
+        is_editors = _is_made_at(request, origin) and request.login == update.incoming.by.login
+        if not is_editors or request.key.startswith(f"{ASKED_KEY_PREFIX}{cause}:"):
             yield request
             continue
         alike = (remark for remark in unmatched if digest_address(remark.target, origin) == request.address_digest)
@@ -53,7 +54,8 @@ def _update_requests(repair: RepairState, update: TextUpdate, cause: str) -> Ite
 
 def _reword_request(request: Request, remark: Remark, update: TextUpdate) -> Request:
     text = update.incoming.text
-    if not (request.wish and remark.words and text):
+    # Where others have written too, any line may be theirs, even that of the command.
+    if update.incoming.has_other_author or not (request.wish and remark.words and text):
         return request
     return replace(request, wish=replace(request.wish, words=Span(text, remark.words.start, remark.words.end)))
 

@@ -7,6 +7,7 @@ from typing import Literal, NamedTuple, cast
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.comments import has_words_of_person
+from bot.api.remarks import ThreadReader
 from bot.features.claims.comment_receipts import CommentsFetched
 from bot.features.claims.repairs.rows import ReviewRow
 from bot.features.claims.tools.arguments import ContextEntry, ContextReport
@@ -37,6 +38,7 @@ class CommentHandover:
     """Follows people's comments through one call of ``context``. It does nothing unless the call is for a run."""
 
     def __init__(self, caller: Caller, item: IssueId) -> None:
+        self.reader = ThreadReader(item, caller.get_stored_text)
         self._state = caller.state
         self._item = item
         self._run = AGENT_RUNS.of(self._state).get(item) if caller.grant.only == item else None
@@ -45,7 +47,7 @@ class CommentHandover:
 
     def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
         """Note that ``entry`` stands for ``comment`` in ``thread``."""
-        if self._run and has_words_of_person(body, thread, self._state, counts_remarks=not is_plan):
+        if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
             self._offers[id(entry)] = _Offer(entry, name_comment_version(comment, body))
 
     @contextmanager

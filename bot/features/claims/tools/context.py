@@ -176,7 +176,7 @@ class _ContextCollector:
         return entries
 
     async def _fetch_comments(self, item: IssueId, list_name: str) -> tuple[ListedComment, ...]:
-        thread = await fetch_thread(item, self.caller.state, self.caller.access.github.send)
+        thread = await fetch_thread(item, self.caller.state, self.caller.access.github.send, self.handover.reader)
         if thread.missing:
             self.left_out[list_name] = thread.missing
         return thread.comments

@@ -11,7 +11,7 @@ from typing import TypedDict
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import get_comment_id, is_worth_reading
-from bot.api.remarks import strip_remarks_for_others
+from bot.api.remarks import ThreadReader, strip_remarks_for_others
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
@@ -198,7 +198,8 @@ async def _add_pull_to_report(
     branch = _find_branch_unless_fork(pull, feedback)
     commit = head.sha if head else caller.state.head_commits.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
-    reviews = await _list_reviews(result, caller, pull, feedback)
+    thread_reader = ThreadReader(reader, caller.get_stored_text) if reader else None
+    reviews = await _list_reviews(result, caller, pull, feedback, thread_reader)
     result.pulls.append(
         {
             "item": name,
@@ -231,16 +232,18 @@ async def _find_author_origin(caller: Caller, pull: IssueId) -> str:
     return (await caller.attribute_text(None, author, pull.repo)).origin
 
 
-async def _list_reviews(result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback) -> list[ReviewRow]:
+async def _list_reviews(
+    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback, reader: ThreadReader | None = None
+) -> list[ReviewRow]:
     """Return the reviews and comments that the caller may read, the oldest first. The others are counted in
     ``result``.
     """
     with_path = bool(_find_branch_unless_fork(pull, feedback))
     feedback_texts = (
-        text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, pull, text)
+        text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, pull, text, reader)
     )
     sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
-    rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path) for text in sorted_texts))
+    rows = await asyncio.gather(*(_build_review_row(caller, pull, text, with_path, reader) for text in sorted_texts))
     reviews = [row for row in rows if row]
     result.sources += ((row, text, pull) for row, text in zip(rows, sorted_texts, strict=True) if row)
     result.record_left_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
@@ -277,19 +280,21 @@ def _get_submission_time(text: Review | Comment) -> Instant:
     return to_instant(time_text) if time_text else Instant(0)
 
 
-def _is_feedback(caller: Caller, pull: IssueId, text: Review | Comment) -> bool:
+def _is_feedback(caller: Caller, pull: IssueId, text: Review | Comment, reader: ThreadReader | None) -> bool:
     has_verdict = isinstance(text, Review) and text.verdict is not None
-    return has_verdict or is_worth_reading(text, pull, caller.state)
+    return has_verdict or is_worth_reading(text, pull, caller.state, reader)
 
 
-async def _build_review_row(caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool) -> ReviewRow | None:
+async def _build_review_row(
+    caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool, reader: ThreadReader | None
+) -> ReviewRow | None:
     """Return the row for one review or comment, or None if the caller may not read it."""
     author = to_actor(text.user, GHOST)
     verdict = text.verdict if isinstance(text, Review) else None
     passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
-    passage = replace(passage, source=strip_remarks_for_others(text.body or "", pull, caller.state))
+    passage = replace(passage, source=strip_remarks_for_others(text.body or "", pull, caller.state, reader))
     written_at = format_timestamp(_get_submission_time(text))
     row = ReviewRow(
         pull_request=str(caller.format_item_name(pull)),

@@ -1,31 +1,21 @@
 """Gives an agent the instructions of ``/ecos repair WORDS`` commands that it would not find on the pull request."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from bot.api.caller import Caller
-from bot.api.remarks import is_for_thread, list_remarks
-from bot.features.claims.repairs.commands import ASKED_KEY_PREFIX
 from bot.features.claims.repairs.evidence import add_comment_location
 from bot.features.claims.repairs.rows import ReviewRow
 from bot.features.claims.repairs.wishes import describe_other_recipients, find_wish_of_request
 from bot.features.claims.tools.wishes import list_preceding_exchange
-from bot.frozen import replace
 from bot.github.evidence.job_log import clean_output
 from bot.github.feedback import LineComment
 from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import REMARK_REASONS
-from bot.record.text import Span, read_span
-from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.record.text import read_span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.repairs import (
-    LinePlace,
-    RepairInstruction,
-    Request,
-    list_open_repair_requests,
-    list_postponed_requests,
-)
+from bot.state.feature_tables.repairs import LinePlace, list_open_repair_requests, list_postponed_requests
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
 from bot.text.hidden_text import strip_invisible_characters
 from bot.vocabulary import CommentId, IssueId
@@ -44,7 +34,9 @@ async def list_repair_instructions(
     postponed = list_postponed_requests(pull, reader, state) if reader else []
     requests = [request for request in list_open_repair_requests(pull, state) if request not in postponed]
     rows = []
-    for request, wish in _list_instructions(reversed(requests), caller):
+    for request in reversed(requests):
+        if (wish := request.wish) is None:
+            continue
         if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
             continue
         passage = await caller.attribute_text(text[wish.words.start : wish.words.end], wish.by, pull.repo)
@@ -82,33 +74,6 @@ async def list_repair_instructions(
     )
     replies = [reply for reply in list_standing_replies(pull, state) if is_for_whole_pull or reply.issue == reader]
     return rows + await _list_settled_remarks(caller, pull, replies)
-
-
-def _list_instructions(requests: Iterable[Request], caller: Caller) -> Iterator[tuple[Request, RepairInstruction]]:
-    for request in requests:
-        if request.thread and request.comment is None and request.key.startswith(ASKED_KEY_PREFIX):
-            yield from ((request, wish) for wish in _complete_older_request(request, request.thread, caller))
-        elif request.wish:
-            yield request, request.wish
-
-
-def _complete_older_request(request: Request, thread: IssueId, caller: Caller) -> list[RepairInstruction]:
-    """Return the words of a request of an earlier release, which left some of them for agents to read in ``thread``.
-
-    It has recorded only the first line, or on a pull request only the comment as a whole.
-    """
-    state = caller.state
-    wish = request.wish
-    text = wish.words.text if wish else request.text
-    if text is None:
-        return []
-    remarks = list_remarks(caller.get_stored_text(text) or "", thread, state)
-    spans = {Span(text, remark.words.start, remark.words.end): remark for remark in remarks if remark.words}
-    if wish:
-        return [replace(wish, words=next((span for span in spans if span.start == wish.words.start), wish.words))]
-    by = find_agent_by_bot_login(request.login, state)
-    writer = ClaimHolder(by.name if by else "", request.login)
-    return [RepairInstruction(writer, span) for span in spans if not is_for_thread(spans[span], thread, state)]
 
 
 def list_comments_passed_to_others(

@@ -4,7 +4,8 @@ from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 from functools import partial
 
-from bot.api.comments import get_comment_id, has_words_of_person
+from bot.api.comments import get_comment_id, has_words_of_person, is_by_person
+from bot.api.remarks import find_addressee, list_unrecorded_remarks
 from bot.errors import Outage
 from bot.features.merging.comments.rule import ThreadComment, ThreadKind
 from bot.features.merging.comments.threads import Thread
@@ -14,7 +15,11 @@ from bot.github.feedback import LIST_UNAVAILABLE, MAX_PAGES, FeedbackReader, Lin
 from bot.github.objects import Comment, to_actor, to_instant
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.read_round import ReadRound
+from bot.orchestrator.inputs.correction import get_recorded_mistakes
+from bot.record.link import Origin
 from bot.record.snapshots import Verdict
+from bot.record.text import TextLookup
+from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef, RepoId
 
@@ -26,11 +31,12 @@ class _RepositoryComment(Comment):
 class ThreadFetcher:
     """Fetches what is neither resolved nor dismissed, once."""
 
-    def __init__(self, state: State, reads: ReadRound) -> None:
+    def __init__(self, state: State, get_text: TextLookup, reads: ReadRound) -> None:
         self.comments: dict[IssueId, list[ThreadComment]] = {}
         """The oldest first."""
         self.incomplete = set[IssueId]()
         self._state = state
+        self._get_text = get_text
         self._reads = reads
         self._listed: dict[IssueId, list[Comment]] = {}
 
@@ -78,28 +84,50 @@ class ThreadFetcher:
                 raise Outage(f"GitHub does not list the comments of {reader.ref} at present")
         if reader is None or reader.missing.keys() - {"resolved_comments"}:
             self.incomplete.add(item)
-        self.comments[item] = _read_comments(texts, thread, self._state)
+        self.comments[item] = _read_comments(texts, thread, self._state, self._get_text)
 
 
-def _read_comments(texts: Iterable[Comment | Review], thread: Thread, state: State) -> list[ThreadComment]:
+def _read_comments(
+    texts: Iterable[Comment | Review], thread: Thread, state: State, get_text: TextLookup
+) -> list[ThreadComment]:
     # On a plan, the words of a command are a wish, which has its own record.
     counts_remarks = bool(thread.recipients) and thread.kind is not ThreadKind.PLAN
-    comments = (
-        ThreadComment(
+    comments = []
+    for text in texts:
+        written_at = text.submitted_at if isinstance(text, Review) else text.updated_at
+        if not written_at:
+            continue
+        body = text.body or ""
+        has_own_words = has_words_of_person(body, thread.item, state, counts_remarks=counts_remarks)
+        addressees = _list_addressees_without_request(text, thread.item, state, get_text)
+        comment = ThreadComment(
             id=get_comment_id(text),
             by=to_actor(text.user),
             at=to_instant(written_at),
-            body=text.body or "",
-            has_words=has_words_of_person(text.body or "", thread.item, state, counts_remarks=counts_remarks),
-            is_agent_report=has_agent_mark(text.body or ""),
+            body=body,
+            has_words=has_own_words or bool(addressees),
+            is_agent_report=has_agent_mark(body),
             approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
             line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
             review=_get_review_id(text),
+            is_for_thread=has_own_words or thread.item in addressees,
+            addressees=tuple(addressee for addressee in addressees if addressee != thread.item),
         )
-        for text in texts
-        if (written_at := text.submitted_at if isinstance(text, Review) else text.updated_at)
-    )
+        comments.append(comment)
     return sorted(comments, key=lambda comment: comment.at)
+
+
+def _list_addressees_without_request(
+    text: Comment | Review, thread: IssueId, state: State, get_text: TextLookup
+) -> list[IssueId | None]:
+    body = text.body or ""
+    origin = Origin(thread, get_comment_id(text))
+    is_unedited = not isinstance(text, Review) and text.updated_at == text.created_at  # A review does not say.
+    # The words of a finished request are kept only with a runner's attempts, so they alone cannot tell.
+    has_made_requests = is_unedited and have_commands_run(origin, state) and not get_recorded_mistakes(origin, state)
+    if has_made_requests or not is_by_person(body):
+        return []
+    return [find_addressee(remark, thread, state) for remark in list_unrecorded_remarks(body, thread, state, get_text)]
 
 
 def _get_review_id(text: Comment | Review) -> int | None:

@@ -1,9 +1,12 @@
 """Reports which comments on the work of a plan or a pull request have reached no agent."""
 
 from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
 
+from bot.api.remarks import is_addressed
 from bot.features.merging.comments.fetching import ThreadFetcher
 from bot.features.merging.comments.rule import (
+    Recipient,
     ThreadComment,
     ThreadKind,
     list_missed_recipients,
@@ -63,7 +66,7 @@ async def fetch_comment_report(
     threads = [
         thread for thread in list_threads(item, audience) if thread.item == item or thread.item.repo not in unreadable
     ]
-    fetcher = ThreadFetcher(state, reads)
+    fetcher = ThreadFetcher(state, audience.words, reads)
     await fetcher.fetch_threads(threads)
     judged: list[JudgedComment] = []
     for thread in threads:
@@ -88,16 +91,42 @@ def _is_pull_without_runner(thread: Thread) -> bool:
     return thread.kind is ThreadKind.PULL and not thread.recipients
 
 
+class _Wait(NamedTuple):
+    """Words of a comment that have yet to reach an agent."""
+
+    is_sent: bool
+    send_to: Sequence[IssueId]
+
+
+def _list_waits(comment: ThreadComment, thread: Thread, state: State) -> Iterator[_Wait]:
+    """Yield what is unanswered of ``comment``: its words for the thread, and its remarks that have made no request."""
+    pull_address = [thread.item] if thread.kind is ThreadKind.PULL and takes_remarks(thread.item, state) else []
+    if _is_pull_without_runner(thread):
+        requests = list_open_repair_requests(thread.item, state)
+        yield _Wait(any(request.flaw in REMARK_REASONS for request in requests), pull_address)
+        return
+    if comment.is_for_thread and (missed := list_missed_recipients(comment, thread.kind, thread.recipients)):
+        wait = _wait_for_any(missed, comment)
+        yield wait._replace(send_to=pull_address) if thread.kind is ThreadKind.PULL else wait
+    for addressee in comment.addressees:
+        named = [recipient for recipient in thread.recipients if is_addressed(recipient.issue, addressee, state)]
+        if not any(comment.version in recipient.delivered for recipient in named):
+            yield _wait_for_any(named, comment)
+
+
+def _wait_for_any(recipients: Sequence[Recipient], comment: ThreadComment) -> _Wait:
+    return _Wait(
+        is_sent=any(recipient.will_get(comment) for recipient in recipients),
+        send_to=[recipient.address for recipient in recipients if recipient.address],
+    )
+
+
 def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: State) -> Iterator[JudgedComment]:
     deliveries = [map_delivered_versions(recipient.issue, state) for recipient in thread.recipients]
     for comment in comments:
-        missed = list_missed_recipients(comment, thread.kind, thread.recipients)
-        is_sent = any(recipient.will_get(comment) for recipient in missed)
-        send_to = tuple(dict.fromkeys(recipient.address for recipient in missed if recipient.address))
-        if thread.kind is ThreadKind.PULL:
-            send_to = (thread.item,) if takes_remarks(thread.item, state) else ()
-        if _is_pull_without_runner(thread):
-            is_sent = any(request.flaw in REMARK_REASONS for request in list_open_repair_requests(thread.item, state))
+        waits = [*_list_waits(comment, thread, state)]
+        is_sent = bool(waits) and all(wait.is_sent for wait in waits)
+        send_to = tuple(dict.fromkeys(item for wait in waits for item in wait.send_to))
         version = comment.version
         tokens = sorted(delivered[version][0].token for delivered in deliveries if version in delivered)
         text = strip_hidden_text(comment.body).strip()
@@ -107,7 +136,7 @@ def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: St
             login=comment.by.login,
             at=comment.at,
             text=text if len(text) <= MAX_SHOWN_CHARS else f"{text[:MAX_SHOWN_CHARS]}…",
-            is_unanswered=bool(missed) or _is_pull_without_runner(thread),
+            is_unanswered=bool(waits),
             is_sent=is_sent,
             send_to=send_to,
             first_read_by=tuple(tokens if thread.kind is ThreadKind.PLAN else tokens[:1]),

@@ -32,6 +32,10 @@ class ThreadComment:
     """The first comment of its thread, if it is on a line."""
     review: int | None = None
     """The review that it is, or belongs to."""
+    is_for_thread: bool = True
+    """Whether some of its words are for all agents that read its thread."""
+    addressees: tuple[IssueId | None, ...] = ()
+    """The other items for which it has a remark without a request. None is an item of an unknown repository."""
 
     @property
     def version(self) -> str:

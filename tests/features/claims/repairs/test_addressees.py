@@ -5,10 +5,13 @@ from dataclasses import replace
 import pytest
 
 from bot.features.claims.tools.arguments import Ask, Context
+from bot.features.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.records import User
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repairs import Request
+from bot.vocabulary import Permission, UserId
 from tests.features.merging.talk_harness import TalkHarness
 from tests.features.runs.joint_harness import get_short_item_name
 from tests.features.runs.run_harness import PROFILE
@@ -103,6 +106,62 @@ def test_edit_of_a_waiting_remark_replaces_it(change, polls):
     harness.act(acts.EditComment("anna", comment, address(issue, words)))
     is_only_withdrawn = polls and issue != harness.first  # Polling runs no command of an edit.
     assert harness.count_animals() == ({} if is_only_withdrawn else {issue: counts})
+    assert len(harness.list_unanswered()) == is_only_withdrawn
+
+
+@pytest.mark.parametrize("place", ["plan", "pull"])
+@pytest.mark.parametrize("before", ["a plain comment", "a repaired remark", "a remark for another issue", "refused"])
+def test_remark_without_a_request_is_unanswered_until_it_is_sent_to_its_own_agent(before, place):
+    harness = SharedPull(polls=True)
+    text = {
+        "a plain comment": "Use metres.",
+        "a repaired remark": address(harness.second, "Use metres."),
+        "a remark for another issue": address(harness.first, METRES),
+        "refused": address(harness.second, f"Mind\u200b this. {METRES}"),
+    }[before]
+    comment = harness.comment("anna", getattr(harness, place), text)
+    harness.repair_all()
+    if before != "refused":
+        harness.act(acts.EditComment("anna", comment, address(harness.second, METRES)))
+    assert ["zebra" in quote for quote in harness.list_unanswered()] == [True]
+    (warning,) = (row for row in harness.ask(ListMerge(harness.plan)).warnings if row.quote)
+    assert f'Send it to an agent with `ecos repair "gerivdb/{harness.second}"`.' in str(warning)
+
+    harness.run_terminal_command("repair", f"gerivdb/{harness.first}")
+    assert len(harness.list_unanswered()) == 1
+    assert harness.count_animals() == {harness.first: (0, 0)}
+    assert len(harness.list_unanswered()) == 1
+    harness.run_terminal_command("repair", f"gerivdb/{harness.second}")
+    assert harness.count_animals() == {harness.second: (1, 0)}
+    assert harness.list_unanswered() == []
+
+
+def test_remark_for_an_unknown_issue_is_unanswered_and_reaches_no_agent():
+    harness = SharedPull()
+    harness.comment_and_settle("anna", harness.pull, f"/ecos repair #999 {METRES}")
+    harness.comment("anna", harness.pull, f"/ecos repair {CURVES}")
+    assert list(harness.count_animals().values()) == [(0, 1)]
+    assert ["zebra" in quote for quote in harness.list_unanswered()] == [True]
+
+
+def test_wish_that_polling_finds_in_an_edit_is_unanswered():
+    harness = SharedPull(polls=True)
+    comment = harness.comment("anna", harness.plan, "Use metres.")
+    harness.settle()
+    harness.act(acts.EditComment("anna", comment, f"/ecos repair {METRES}"))
+    assert ["zebra" in quote for quote in harness.list_unanswered()] == [True]
+    harness.run_terminal_command("repair", f"gerivdb/{harness.first}")
+    assert harness.count_animals() == {harness.first: (1, 0)}
+    assert harness.list_unanswered() == []
+
+
+def test_remark_on_the_plan_for_an_issue_without_a_pull_request_is_part_of_only_its_task():
+    harness = TalkHarness(parts=2)
+    harness.comment_and_settle("anna", harness.plan, address(harness.issues[1], METRES))
+    assert "zebra" not in harness.do_issue()
+    assert len(harness.list_unanswered()) == 1
+    assert "zebra" in harness.do_issue()
+    assert harness.list_unanswered() == []
 
 
 def test_edit_below_the_command_of_a_repaired_remark_makes_it_again():
@@ -119,6 +178,46 @@ def test_command_that_a_maintainer_edits_into_an_outsiders_comment_passes_on_onl
     comment = harness.comment("rita", harness.plan, METRES)
     harness.settle()
     harness.act(acts.EditComment("anna", comment, address(harness.first, f"Feed the yak.\n{METRES}")))
+    assert harness.count_animals() == {harness.first: (0, 1)}
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("editor", ["rita", "anna"])
+@pytest.mark.parametrize("edit", ["Hello.\n{}", "{}\nAnd a second zebra."])
+def test_later_edit_of_an_outsiders_comment_neither_adds_its_lines_to_a_request_nor_withdraws_it(edit, editor):
+    harness = SharedPull()
+    comment = harness.comment("rita", harness.plan, METRES)
+    harness.settle()
+    text = address(harness.first, f"Feed the yak.\n{METRES}")
+    harness.act(acts.EditComment("anna", comment, text))
+    harness.settle()
+    harness.act(acts.EditComment(editor, comment, edit.format(text)))
+    assert harness.count_animals() == {harness.first: (0, 1)}
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("editor", "is_withdrawn"), [("rita", False), ("anna", True)])
+def test_only_the_maker_of_a_request_withdraws_it_by_an_edit(editor, is_withdrawn):
+    harness = SharedPull()
+    comment = harness.comment("rita", harness.plan, METRES)
+    harness.settle()
+    harness.act(acts.EditComment("anna", comment, address(harness.first, f"Feed the yak.\n{METRES}")))
+    harness.settle()
+    harness.act(acts.EditComment(editor, comment, METRES))
+    assert harness.count_animals() == ({} if is_withdrawn else {harness.first: (0, 1)})
+
+
+@pytest.mark.guard
+def test_lines_that_a_bot_has_added_do_not_join_a_remark_when_its_maker_edits_it():
+    harness = SharedPull()
+    store, user = harness.world.store.fresh()
+    harness.world.store = store.with_user(User(UserId(user), "helper[bot]", "Bot"))
+    harness.act(acts.SetRole("gerivdb", parse_issue_name(harness.plan).repo, "helper[bot]", Permission.WRITE))
+    text = address(harness.first, "Feed the yak.")
+    comment = harness.comment("anna", harness.plan, text)
+    for editor, edited in (("helper[bot]", f"{text}\n{METRES}"), ("anna", f"{text}\nPlease.\n{METRES}")):
+        harness.settle()
+        harness.act(acts.EditComment(editor, comment, edited))
     assert harness.count_animals() == {harness.first: (0, 1)}
 
 
@@ -161,6 +260,21 @@ def test_open_remark_of_an_earlier_release_reaches_its_agent_with_all_lines(plac
         harness.comment_and_settle("anna", getattr(harness, place), address(harness.first, METRES))
     harness.comment("anna", harness.plan, address(harness.second, CURVES))
     assert harness.count_animals() == {harness.first: (1, 0), harness.second: (0, 1)}
+
+
+@pytest.mark.guard
+def test_open_request_of_an_earlier_release_gains_no_lines_of_an_outsider(monkeypatch):
+    def build_older_request(*arguments, **fields):
+        return Request(*arguments, **fields | {"comment": None})
+
+    harness = SharedPull()
+    comment = harness.comment("rita", harness.plan, METRES)
+    harness.settle()
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr("bot.features.claims.repairs.commands.Request", build_older_request)
+        harness.act(acts.EditComment("anna", comment, address(harness.first, f"Feed the yak.\n{METRES}")))
+        harness.settle()
+    assert harness.count_animals() == {harness.first: (0, 1)}
 
 
 def test_two_remarks_to_which_an_earlier_release_gave_one_key_each_get_their_repair(monkeypatch):
