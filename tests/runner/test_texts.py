@@ -181,3 +181,11 @@ def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
     text = render_pull_description(task, Report(profile="fix", summary="Done.", is_script=True))
     shown = strip_hidden_text(f"{text}\n\n{render_joint_pull_footer(task, '')}")
     assert ("script `fix`" in shown, "agent" in shown, "plan" in shown) == (True, False, False)
+
+
+def test_remark_comes_right_after_the_issue_and_before_old_failures():
+    situation = AttemptSituation("acme/web#7", turn=True, has_remarks=True, old_failures="- test_old")
+
+    prompt = render_prompt(situation, {"text": "Add a table", "reviews": [{"text": "Use oak"}]})
+
+    assert re.findall("(?m)^## .*", prompt) == ["## The issue", "## Reviews", "## What fails already"]

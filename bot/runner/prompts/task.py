@@ -42,9 +42,9 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 - {tests}
 - Add tests for what you change. Never weaken tests: do not delete, skip or loosen one, narrow what the command runs,
   or fit the code to a test's inputs.
-- You may change or drop what a test expects in two cases: the issue asks for other behaviour, or it asks to make a
-  failing test pass whose expectation is wrong. Then say which tests and why, in a paragraph of your summary that
-  begins with "{changed_tests}". If any other test seems wrong, leave it as it is,
+- You may change or drop what a test expects in two cases: the issue or a maintainer asks for other behaviour, or asks
+  to make a failing test pass whose expectation is wrong. Then say which tests and why, in a paragraph of your summary
+  that begins with "{changed_tests}". If any other test seems wrong, leave it as it is,
   run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
 
@@ -72,7 +72,7 @@ Its pull request needs repair: fix the failed checks, reviews and conflicts list
 If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
 _REMARK_GOAL = """\
 The work is in a pull request, and somebody has remarked on it: see "Reviews" or "New comments" below.
-Make the changes that they ask for, and fix any failed checks and conflicts listed below.
+Make the changes that they ask for, even against the issue's text. Fix failed checks and conflicts too, if any are listed.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
@@ -204,9 +204,10 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
             task,
             "## The issue\n",
             *_quote_issue(context, noise),
+            *_render_request_sections(context, has_remarks=situation.has_remarks),
             *_render_workspace_sections(situation),
             *(_render_own_work_section(context) if situation.turn else ()),
-            *_render_context_sections(context, noise, has_remarks=situation.has_remarks),
+            *_render_background_sections(context, noise),
         )
     )
 
@@ -307,11 +308,10 @@ def _render_own_work_section(context: ContextReport) -> Iterator[str]:
             yield from _render_earlier_work(entry)
 
 
-def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_remarks: bool) -> Iterator[str]:
-    render_issue = partial(_render_issue, noise=noise)
-    comments = context.get("comments", ())
-    plan_comments = context.get("plan_comments", ())
-    if new_comments := [entry for entry in (*comments, *plan_comments) if entry.get("unanswered")]:
+def _render_request_sections(context: ContextReport, *, has_remarks: bool) -> Iterator[str]:
+    """Yield what is asked for besides the issue's text: new comments, failed checks and reviews."""
+    comments = (*context.get("comments", ()), *context.get("plan_comments", ()))
+    if new_comments := [entry for entry in comments if entry.get("unanswered")]:
         yield _NEW_COMMENTS_SECTION
         for entry in new_comments:
             yield from _render_entry(entry)
@@ -323,15 +323,19 @@ def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_
         [row for row in reviews if row.get("is_settled") and has_remarks],
         _render_review,
     )
+
+
+def _render_background_sections(context: ContextReport, noise: NoiseFilter) -> Iterator[str]:
+    render_issue = partial(_render_issue, noise=noise)
+    comments = [entry for entry in context.get("comments", ()) if not entry.get("unanswered")]
+    plan_comments = [entry for entry in context.get("plan_comments", ()) if not entry.get("unanswered")]
     yield from _render_section(
         "Why earlier pull requests were closed without a merge, the newest first",
         context.get("rejections"),
         _render_review,
     )
     yield from _render_section("Questions and answers", context.get("questions"), _render_entry)
-    yield from _render_section(
-        "Comments, the newest first", [entry for entry in comments if entry not in new_comments], _render_entry
-    )
+    yield from _render_section("Comments, the newest first", comments, _render_entry)
     yield from _render_section("Notes of earlier workers, the newest first", context.get("notes"), _render_entry)
     yield from _render_section(
         "The other issues of this pull request. The repair may concern any of them",
@@ -342,7 +346,7 @@ def _render_context_sections(context: ContextReport, noise: NoiseFilter, *, has_
     yield from _render_section("The plan that it belongs to (not your task)", context.get("plan"), render_issue)
     yield from _render_section(
         "Maintainers' comments on that plan, the newest first. Keep to what they decide",
-        [entry for entry in plan_comments if entry not in new_comments],
+        plan_comments,
         _render_entry,
     )
     yield from _render_section("Pull requests", context.get("pull_requests"), partial(_render_pull, noise=noise))
