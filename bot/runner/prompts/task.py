@@ -72,7 +72,7 @@ Its pull request needs repair: fix the failed checks, reviews and conflicts list
 If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
 _REMARK_GOAL = """\
 The work is in a pull request, and somebody has remarked on it: see "Reviews" or "New comments" below.
-Make the changes that they ask for, even against the issue's text. Fix failed checks and conflicts too, if any are listed.
+Make the changes that they ask for, even against the issue's text. Also fix any listed checks and conflicts.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
