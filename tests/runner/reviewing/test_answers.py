@@ -126,3 +126,11 @@ def test_shared_criteria_are_explained_only_if_there_is_one(criterion, is_explai
     material = ReviewMaterial(item="shop/api#1", context={}, criteria=[criterion], diff="", start="abc")
 
     assert ("is shared with other issues" in render_review_prompt(material)) is is_explained
+
+
+@pytest.mark.parametrize(("second_file", "is_explained"), [("a.py", True), ("b.py", False)])
+def test_reviewer_is_told_if_the_diff_has_a_file_once_for_each_commit(second_file, is_explained):
+    diff = f"diff --git a/a.py b/a.py\n+one\ndiff --git a/{second_file} b/{second_file}\n+two\n"
+    material = ReviewMaterial(item="shop/api#1", context={}, criteria=["A"], diff=diff, start="abc")
+
+    assert ("commits one after the other" in render_review_prompt(material)) is is_explained

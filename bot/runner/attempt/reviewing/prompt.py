@@ -264,6 +264,9 @@ def _render_change_sections(material: ReviewMaterial) -> Iterator[str]:
             yield _OBJECTION_REMARK
             yield format_block_quote(review.objection)
     yield "## The diff\n"
+    file_headings = [line for line in material.diff.split("\n") if line.startswith("diff --git ")]
+    if len(set(file_headings)) < len(file_headings):
+        yield "It has the issue's commits one after the other, the oldest first. A later part overrules an earlier.\n"
     if len(material.diff) > MAX_QUOTED_DIFF_CHARS:
         yield f"It is long, so read it in the file `{DIFF_FILE}`.\n"
     else:
