@@ -50,7 +50,7 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 
 {decide}
 
-Nobody reads your output while you work. These commands reach people:
+Nobody reads your output while you work. These commands reach people, as do tools of the same names:
 
 - `ecos ask '{item}' 'QUESTION'`, also if the work is not for an agent. Then exit.
   If you cannot run commands, begin your summary with "{question}" instead.

@@ -26,6 +26,7 @@ from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.suites.error_lines import list_error_lines
 
 
 async def run_set_up(
@@ -157,6 +158,7 @@ class CommitTester:
                 is_timed_out=ended.ending.kind == "limit",
             )
             if run.names_its_failures:
+                run = replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
                 ask = partial(has_later_steps, command, run.report.suite_count)
                 run = replace(
                     run, hides_later_steps=await inspect_files(self._get_clone(target).git, target.commit, ask)

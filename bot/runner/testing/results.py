@@ -26,6 +26,8 @@ class CommandRun:
     is_timed_out: bool = False
     hides_later_steps: bool = False
     """Whether the command has checks after its failed tests, so that nothing is known about those."""
+    error_lines: tuple[str, ...] = ()
+    """The first lines of ``output`` that say why tests fail."""
 
     @property
     def names_its_failures(self) -> bool:

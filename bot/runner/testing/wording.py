@@ -9,8 +9,8 @@ from bot.runner.testing.results import SuiteRun
 
 MAX_LISTED_NAMES = 50
 _MAX_NAME_CHARACTERS = 300
-_OLD_TESTS_CHARACTERS = 2_400
-"""How much output explains the tests that already fail. All commands that name such tests share it."""
+_OLD_TESTS_CHARACTERS = 1_200
+"""How much output explains the tests that already fail, if ecos finds no error in it."""
 _OLD_COMMAND_CHARACTERS = 200
 """How much output explains a command that already fails and names no test, such as a linter."""
 
@@ -52,12 +52,13 @@ def join_outputs(failures: Sequence[NewFailure]) -> str:
 
 
 def describe_known_failures(run: SuiteRun) -> str:
-    """Return what an agent reads of the failures in ``run``: their names, then the end of each output."""
+    """Return what an agent reads of the failures in ``run``: their names, then the errors of each command."""
     lines = [*list_names(_list_known_failures(run))]
-    suite_count = sum(failed.names_its_failures for failed in run.failed_commands)
     for failed in run.failed_commands:
-        max_characters = _OLD_TESTS_CHARACTERS // suite_count if failed.names_its_failures else _OLD_COMMAND_CHARACTERS
-        if tail := take_last_lines(failed.output, max_characters):
+        max_characters = _OLD_TESTS_CHARACTERS if failed.names_its_failures else _OLD_COMMAND_CHARACTERS
+        if failed.error_lines:
+            lines += ("", f"The first errors of `{failed.label}`:", *failed.error_lines)
+        elif tail := take_last_lines(failed.output, max_characters):
             lines += ("", f"The output of `{failed.label}` ends with:", tail)
     return "\n".join(lines)
 

@@ -47,7 +47,7 @@ async def test_old_failure_holds_nothing_up_and_excuses_no_new_one(machine, tmp_
     assert (shorten(proof.comparison.old_failures), proof.ignores_failures) == (["test_tax"], False)
     assert proof.comparison.failed_commands == (f"sh -c {shlex.quote(UNITTEST)}",)
     old, _, last = (tmp_path / "prompt").read_text().partition("## What fails already")[2].partition("## The last")
-    names, _, output = old.partition("ends with:")
+    names, _, output = old.partition("The first errors of")
     assert "test_tax" in names
     assert "AssertionError" in output
     assert "test_price" in last.partition("ends with:")[0]
