@@ -62,7 +62,8 @@ def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     context = harness.call("ada", Context(CHORE))
 
     comments = [(comment["on"], comment["text"]) for comment in context["plan_comments"]]
-    assert comments == [("gerivdb/WAZAA#29", "Decided: postcards.")]
+    own_remark = "/ecos repair #31 another\n/ecos why"  # It has made no request, since #31 has no pull request.
+    assert comments == [("gerivdb/WAZAA#29", own_remark), ("gerivdb/WAZAA#29", "Decided: postcards.")]
     assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE), context)
 
 
