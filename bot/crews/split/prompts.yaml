@@ -76,7 +76,8 @@ repair: Your last answer follows. It could not be read as the JSON that is asked
 # Paragraphs that several tasks have. A task names one in braces.
 shared:
   issue_size: |-
-    An issue is one change in one repository: one pull request that passes the tests, given the work that it needs.
+    An issue is one change in one repository: one pull request that breaks no test, given the work that it needs.
+    Tests that fail already hold nothing up.
     Fewer issues are better. Code, its tests and its documentation are one issue; so are small steps in the same
     files, and a change with the callers that it would break. Never make an issue only to write failing tests, to
     prepare, to investigate, or to check other issues. Divide only between repositories, or where one review would be too large.
@@ -123,7 +124,7 @@ planner:
 
     A part of the request that gets no issue goes into left_out, with line (its words, copied exactly), why (at most {reason}
     characters, in its language) and a verdict: done (name the files that show it, as repository:path), question (a guess
-    could waste the work, so ask in why), postponed, or other.
+    could waste the work, so ask in why), postponed, or other (as for the work of an existing item).
   description: |-
     The data below has a plan, its open lines that have no issue yet (T1, T2 …), the items that are linked to it, and
     perhaps its maintainers' comments. Propose the issues that are still missing to finish the plan, at most {issues}.
