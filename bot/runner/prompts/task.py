@@ -44,7 +44,7 @@ The current folder is a git worktree of {repository}, on a branch for this issue
   or fit the code to a test's inputs.
 - You may change or drop what a test expects in two cases: the issue or a maintainer asks for other behaviour, or asks
   to make a failing test pass whose expectation is wrong. Then say which tests and why, in a paragraph of your summary
-  that begins with "{changed_tests}". If any other test seems wrong, leave it as it is,
+  that begins with "{changed_tests}". If any other test seems wrong and holds up your work, leave it as it is,
   run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
 
@@ -85,7 +85,7 @@ Its work is still here, in commits that `git log` shows. It failed: {failure}.
 _OLD_FAILURES_SECTION = """\
 ## What fails already
 
-These fail without your work too, and do not hold it up. Do not delete or skip them.
+These fail without your work too. Mend those that the issue is about; the others hold nothing up. Delete or skip none.
 """
 _OWN_WORK_SECTION = """\
 ## What was said and decided before
