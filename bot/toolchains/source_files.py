@@ -17,7 +17,7 @@ _SETTINGS_NAME = re.compile(
 )
 _OTHER_NAME = re.compile(r"(?i)(?:readme|change(?:s|log)|history|news|licen[cs]e|copying|notice|\.pre-commit).*")
 _SETTINGS_FOLDER = re.compile(
-    r"(?i)(?:[^/]*(?:requirements?|reqs|constraints|dependencies)|deps|\.?(?:pip|ci|cargo|config)|\.github/workflows)"
+    r"(?i)(?:[^/]*(?:requirements?|reqs|constraints|dependencies)|deps|\.?(?:pip|ci|cargo|config)|\.github/(?:workflows|actions))"
     r"(?:/.*)?|scripts|docker"
 )
 _SETTINGS_AT_ANY_DEPTH = re.compile(r"pip\.(?:conf|ini)|.*(?:requirements|constraints).*\.(?:txt|in)")
@@ -25,8 +25,14 @@ _INCLUDE = re.compile(
     r"""(?:^|[\s"'=])(?:-[rc]|--(?:requirem|cons|overr)[a-z]*|(?:PIP|UV)_\w*(?:CONSTRAINT|OVERRIDE):?)"""
     r"""["',= \t]*([^\s"',;]+)"""
 )
-_INSTALLER = re.compile(
-    r"\b(?:pip[\d.]*|uv)\b|\b(?:PIP|UV)_|\.install\(|^\s*(?:deps\s*=|-\s)?\s*(?:[\w,!-]+:\s*)?-[-a-z]"
+_INSTALL_COMMAND = re.compile(
+    r"""(?i:\bpip[\d.]*|\buv)\b (?:(?!\brun\b)[^|&;]){0,200}?
+    (?:(?<=pip-)|(?<![\w-]))(?:install|sync|wheel|download|add|lock|compile)\b[^|&;]*
+    | \.install\(.*""",
+    re.VERBOSE,
+)
+_INSTALLER_SETTING = re.compile(
+    r"""\b(?:PIP|UV)_\w+[:=?"', ]*(?:-.*|\S+)|^\s*(?:deps\s*=|-\s)?\s*(?:[\w,!-]+:\s*)?-[-a-z].*"""
 )
 
 
@@ -67,7 +73,13 @@ def iter_lines(text: str) -> Iterator[str]:
 
 def list_includes(text: str) -> list[str]:
     """List the files of requirements and constraints that ``text`` gives to an installer, as it spells them."""
-    return [name for line in iter_lines(text) if _INSTALLER.search(line) for name in _INCLUDE.findall(line)]
+    parts = (part for line in iter_lines(text) for part in (*_INSTALLER_SETTING.findall(line), *list_installs(line)))
+    return [name for part in parts for name in _INCLUDE.findall(part)]
+
+
+def list_installs(line: str) -> list[str]:
+    """List the commands in ``line`` with which pip or uv gets packages. What ``uv run`` starts is another program."""
+    return _INSTALL_COMMAND.findall(line)
 
 
 def get_file_name(path: str) -> str:

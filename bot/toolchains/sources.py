@@ -28,6 +28,8 @@ class Source:
     """The name of one package, or the start of several names with ``*`` after it."""
     address: str = ""
     """The address of an index or registry. Without one, no setting of a project can stand for this source."""
+    is_default: bool = False
+    """Whether it is the index that is searched last, after all that the library adds."""
 
 
 def list_addresses(text: str) -> list[str]:
@@ -35,9 +37,11 @@ def list_addresses(text: str) -> list[str]:
     return [re.sub(r"(?<=://)[^/]*@", "", address).rstrip("/") for address in _ADDRESS.findall(text)]
 
 
-def list_index_sources(place: str, text: str, packages: str = ALL_PACKAGES) -> list[Source]:
+def list_index_sources(
+    place: str, text: str, packages: str = ALL_PACKAGES, *, is_default: bool = False
+) -> list[Source]:
     """Return a source for each address in the value of a setting, or an unknown one if it has none."""
-    return [Source(place, packages, address) for address in list_addresses(text) or [""]]
+    return [Source(place, packages, address, is_default) for address in list_addresses(text) or [""]]
 
 
 def may_lose_any(sources: Iterable[Source], project: ProjectFiles) -> bool:

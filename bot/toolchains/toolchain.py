@@ -91,7 +91,10 @@ class LinkRequest:
     """The set-up commands that the user has accepted."""
     stand_ins: Sequence[StandIn]
     is_like_pins: bool = False
-    """Whether the installer gets only those sources of the libraries that it will have once the pins have moved."""
+    """Whether the installer gets only those sources of the libraries that it will have once the pins have moved.
+
+    Such a link is only a check of the sources, and need not install anything.
+    """
 
 
 @dataclass(frozen=True, slots=True)

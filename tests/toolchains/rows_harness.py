@@ -113,7 +113,7 @@ class Workbench:
         self.kit.run(self.folder, "git", "clone", f"https://{HOST}/acme/app.git", str(tree))
         return tree
 
-    def test_with_link(self, *names: str, tree: Path | None = None) -> Path:
+    def test_with_link(self, *names: str, tree: Path | None = None, is_like_pins: bool = False) -> Path:
         """Set up and test the app with the newest commits of the libraries ``names``, and return its checkout."""
         tree = tree or self.check_out()
         stand_ins = []
@@ -122,7 +122,7 @@ class Workbench:
             commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
             stand_ins += (StandIn(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name))
         row = get_toolchain(stand_ins[0].pin.toolchain)
-        link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins))
+        link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins, is_like_pins))
         write_files(tree, link.files)
         with self.add_variables(link.variables):
             for command in (

@@ -27,6 +27,9 @@ SCOPE = {("@acme/*", OWN)}
 UNKNOWN = {("*", "")}
 BASE = {("base", "")}
 NONE = set()
+WORKFLOW = ".github/workflows/ci.yml"
+SET_UP_NODE = f"steps:\n  - uses: actions/setup-node@v4\n    with:\n      registry-url: {OWN}\n"
+INSTALL, PUBLISH = "  - run: npm install && npm test\n", "  - run: npm publish\n"
 PROJECT = '[project]\nname = "lib"\ndependencies = ["base"]\n'
 
 
@@ -120,6 +123,43 @@ def list_for_node(texts, **options):
         ("Makefile", "all:\n\trm -r -f build\n\tsed -i s/a/b/ x && pip install -e . -r made.txt dist/*.whl", NONE),
         ("tox.ini", "[testenv]\ndeps = pytest\ncommands = pytest -f\n[flake8]\nignore = E1", NONE),
         ("uv.toml", f'[[index]]\nurl = "{OWN}"\nexplicit = true', NONE),
+        ("dev.txt", "pytest\n-f wheels\n", UNKNOWN),
+        ("dev.txt", "pytest==8\nvendor/base\n", UNKNOWN),
+        ("requirements.txt", f"Read this first\n--index-url {OWN}\n", INDEX),
+        ("tox.ini", "[testenv]\npassenv = HOME\ndeps =\n  -f wheels", UNKNOWN),
+        ("Makefile", f"all:\n\t$(PIP) install -i {OWN} .", INDEX),
+        ("Makefile", f"all:\n\tpip-compile -i {OWN}", INDEX),
+        ("setup.sh", f"cat > $FILE <<END\nindex-url = {OWN}\nEND", INDEX),
+        (WORKFLOW, f"- run: pip install -i {OWN} --extra-index-url {OWN}/b .", INDEX | {("*", f"{OWN}/b")}),
+        (WORKFLOW, f"- run: uv run --locked --index {OWN} pytest", INDEX),
+        (WORKFLOW, f"- run: uv run pip install -i {OWN} dist/*.whl", INDEX),
+        (WORKFLOW, "env:\n  PIP_INDEX_URL: ${{ secrets.INDEX }}", UNKNOWN),
+        (WORKFLOW, "- run: pip install --no-index -f dist -f wheels lib", UNKNOWN),
+        (WORKFLOW, "- run: pip install ../base/dist/*.whl", UNKNOWN),
+        (WORKFLOW, "- run: pip install wheelhouse/base-1.0-py3-none-any.whl", BASE),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/psf/black", {("black", "")}),
+        (WORKFLOW, "- run: pip install git+https://${{ secrets.A }}@git.example.test/a/base.git@${REF}", BASE),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/a/py-base", BASE | {("py-base", "")}),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/a/${{ matrix.name }}", UNKNOWN),
+        (WORKFLOW, '- run: uv run --with "git+https://git.example.test/acme/lib.git@${REF}" -- pytest', NONE),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/${{ github.repository }}@main", NONE),
+        (WORKFLOW, "- run: uv run --no-sync pytest -f ./tests --index docs", NONE),
+        (WORKFLOW, "- run: pip install wheelhouse/*.whl ./*.whl *.tar.gz", NONE),
+        (WORKFLOW, "- run: pip install --no-index --find-links dist lib", NONE),
+        (WORKFLOW, "- run: pip install --no-index dist/lib-1.0-py3-none-any.whl", NONE),
+        (WORKFLOW, "- name: pip install for ./tests", NONE),
+        (WORKFLOW, "- run: git diff --no-index a b", NONE),
+        ("requirements-dev.txt", "-e file:.\n", NONE),
+        ("notes.txt", "Deadline\n03/01/2027\n", NONE),
+        ("product-requirements.txt", "The deadline is\n03/01/2027\n", NONE),
+        ("INSTALL.txt", "You need\nnumpy>=1.20\nand/or\n", NONE),
+        ("CMakeLists.txt", "add_library(x\n  src/a.c\n)\n", NONE),
+        ("AUTHORS.txt", "Ada\nexample.test/ada\n", NONE),
+        ("TODO.txt", "-fix https://example.test/a\n", NONE),
+        ("TODO", "-fix https://example.test/a\nmeet Ada @ 10:30\n", NONE),
+        ("config.yaml", "index_url: http://search.example.test/docs\nno_index: true", NONE),
+        ("pyproject.toml", '[tool.search]\ndefault_index = "docs"', NONE),
+        ("tox.ini", "[testenv]\npassenv = PIP_INDEX_URL\n  UV_INDEX\ncommands = autopep8\n  -i src", NONE),
         ("README.txt", f"pip install -i {OWN} lib", NONE),
         ("examples/requirements.txt", f"base @ {GIT}\n", NONE),
         ("docs/requirements.txt", f"-i {OWN}\n", NONE),
@@ -133,6 +173,26 @@ def test_python_library_names_a_source_in_an_included_file_of_any_name():
     files = {"tox.ini": "deps = -r{toxinidir}/a/first", "a/first": "-c../b/second.list", "b/second.list": f"-i {OWN}"}
 
     assert list_for_python(files) == INDEX
+
+
+def test_committed_wheels_are_a_source_also_in_the_folder_of_builds():
+    files = {WORKFLOW: "- run: pip install -f wheelhouse .", "wheelhouse/base-1.0-py3-none-any.whl": ""}
+
+    assert list_for_python(files) == UNKNOWN
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"uv.toml": f'[[index]]\nurl = "{OWN}/last"\ndefault = true\n[[index]]\nurl = "{OWN}"'},
+        {"requirements.txt": f"-i {OWN}/last\n--extra-index-url {OWN}"},
+        {"uv.toml": f'index-url = "{OWN}/last"', "uv.lock": f'[[package]]\nsource = {{ registry = "{OWN}" }}'},
+    ],
+)
+def test_default_index_of_a_python_library_comes_last(files):
+    sources = python_sources.list_named_sources(build_stand_in(files), ())
+
+    assert [source.address for source in sources] == [OWN, f"{OWN}/last"]
 
 
 def test_python_library_names_the_package_of_its_own_folder():
@@ -157,6 +217,8 @@ def test_library_names_a_source_above_its_package_but_not_beside_it():
         (list_for_python, "pip install -r /home/ada/own.txt", {}, UNKNOWN),
         (list_for_python, "pip install ../base", {}, UNKNOWN),
         (list_for_python, "uv pip install --python ./.venv -e .[dev] pytest", {}, NONE),
+        (list_for_python, f"pip install {GIT}", {}, UNKNOWN),
+        (list_for_python, "uv run python -c print(1)", {"UV_FROZEN": "1"}, NONE),
         (list_for_node, f"npm ci --registry {OWN}", {}, INDEX),
         (list_for_node, f"pnpm install --config.@acme:registry={OWN}", {}, SCOPE),
         (list_for_node, "npm ci", {"NPM_CONFIG_REGISTRY": OWN}, INDEX),
@@ -209,7 +271,21 @@ def format_npm_lock(name, resolved):
         (".npmrc", f"; registry={OWN}\nsave-exact=true\nomit-lockfile-registry-resolved=true", NONE),
         (".yarnrc.yml", f"npmPublishRegistry: {OWN}", NONE),
         ("pnpm-workspace.yaml", "# Nothing yet.\n", NONE),
-        (".github/workflows/release.yml", f"registry-url: {OWN} # npm", NONE),
+        (WORKFLOW, SET_UP_NODE + INSTALL + PUBLISH, INDEX),
+        (WORKFLOW, f"{SET_UP_NODE}      scope: '@Acme'\n{INSTALL}", SCOPE),
+        (WORKFLOW, SET_UP_NODE + "      scope: ${{ github.repository_owner }}\n" + INSTALL, SCOPE),
+        (WORKFLOW, SET_UP_NODE + "      scope: ${{ vars.SCOPE }}\n" + INSTALL, INDEX),
+        (WORKFLOW, f"{SET_UP_NODE}{INSTALL}  - with:\n      scope: other\n", INDEX),
+        (WORKFLOW, f"{SET_UP_NODE}  - run: make\n{PUBLISH}", INDEX),
+        (WORKFLOW, f"{SET_UP_NODE}  - run: npx tool\nrelease:\n  steps:\n{PUBLISH}", INDEX),
+        (WORKFLOW, "registry-url: https://own.github.com\n" + INSTALL, {("@acme/*", "https://own.github.com")}),
+        (".github/actions/prepare/action.yml", SET_UP_NODE, INDEX),
+        (WORKFLOW, f"- run: npm ci --registry {OWN} && npm publish", INDEX),
+        (WORKFLOW, f"- run: npm config set registry {OWN}\n{INSTALL}{PUBLISH}", INDEX),
+        (WORKFLOW, f"{INSTALL}    env:\n      NPM_CONFIG_REGISTRY: {OWN}\n{PUBLISH}", INDEX),
+        ("package.json", {"scripts": {"a": f"npm ci --registry {OWN} && npm publish"}}, INDEX),
+        (WORKFLOW, f"{INSTALL}  - run: npm config set registry {OWN}\n{PUBLISH}", NONE),
+        (WORKFLOW, f"{SET_UP_NODE}{PUBLISH}test:\n  steps:\n{INSTALL}", NONE),
     ],
 )
 def test_node_library_names_a_source(path, content, sources):
@@ -322,7 +398,7 @@ def test_uv_searches_the_indexes_in_the_uv_toml_of_a_library():
 
     options = list_index_options(build_files({}), [build_stand_in({"uv.toml": settings})])
 
-    assert options == ["--index=a=https://a.example.test", "--index=https://b.example.test"]
+    assert options == ["--index=a=https://a.example.test", "--default-index=https://b.example.test"]
 
 
 def test_link_gets_the_variables_of_the_install_command():

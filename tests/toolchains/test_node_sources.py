@@ -14,7 +14,10 @@ BASE = "@acme/base"
 TRUE = "exports.version = 'true';\n"
 ARCHIVE = "OWN/@acme/base/-/base-1.0.0.tgz"
 LOCK = {"lockfileVersion": 3, "packages": {f"node_modules/{BASE}": {"version": "1.0.0", "resolved": ARCHIVE}}}
+WORKFLOW = ".github/workflows/ci.yml"
+SET_UP_NODE = "- uses: actions/setup-node@v4\n  with:\n    registry-url: OWN\n    scope: '@acme'\n- run: npm install\n"
 LOST_SOURCES = {
+    "workflow": ({WORKFLOW: SET_UP_NODE}, {}),
     "registry": ({".npmrc": "registry=OWN\n"}, {}),
     "scope": ({".npmrc": "@acme:registry=OWN\n"}, {}),
     "yarnrc": ({".yarnrc": 'registry "OWN"\n'}, {}),
@@ -54,10 +57,10 @@ def change_library(bench, name, **fields):
     bench.commit("lib", {path: text.replace("OWN", bench.own.url) for path, text in files.items()})
 
 
-def check_refusal(bench):
+def check_refusal(bench, **options):
     tree = bench.check_out()
     with pytest.raises(AssertionError, match=NAMESAKE_WARNING):
-        bench.test_with_link("lib", tree=tree)
+        bench.test_with_link("lib", tree=tree, **options)
     assert not [*tree.glob("node_modules/**/@acme*")]
     assert bench.kit.run(tree, "git", "status", "--porcelain") == ""
 
@@ -105,7 +108,7 @@ def test_library_with_a_registry_of_its_own_is_linked_if_it_needs_no_new_package
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", ["scope", "member"])
+@pytest.mark.parametrize("name", ["scope", "member", "workflow"])
 def test_source_of_some_packages_leaves_other_new_packages_alone(bench, name):
     publish(bench, "other", "1.0.0")
     change_library(bench, name, dependencies={"other": "^1.0.0"})
@@ -119,9 +122,32 @@ def test_library_that_names_the_public_registry_gets_new_packages_from_the_users
     with bench.add_variables({"npm_config_registry": ""}):
         public = bench.kit.run(bench.folder, "npm", "config", "get", "registry", *defaults).strip()
     manifest = format_manifest("lib", dependencies={BASE: "^1.0.0"})
-    bench.commit("lib", {".npmrc": f"registry={public}\n", "package.json": manifest})
+    older_lock = json.dumps(LOCK).replace("OWN/", public.replace("https", "http"))
+    files = {".npmrc": f"registry={public}\n", WORKFLOW: SET_UP_NODE.replace("OWN", public)}
+    bench.commit("lib", {**files, "package-lock.json": older_lock, "package.json": manifest})
 
     bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_library_that_sets_a_registry_only_to_publish_is_built(bench):
+    publish(bench, "tool", "1.0.0")
+    manifest = format_manifest("lib", devDependencies={"tool": "^1.0.0"}, scripts={"prepare": "node -e 0"})
+    workflow = f"- run: npm config set registry {bench.own.url}\n- run: npm publish\n"
+    bench.commit("lib", {WORKFLOW: workflow, "package.json": manifest})
+
+    bench.test_with_link("lib")
+
+
+@pytest.mark.long
+def test_check_of_sources_builds_the_library_only_if_one_is_lost(bench):
+    manifest = format_manifest("lib", scripts={"build": "node absent.js"})
+    bench.commit("lib", {".npmrc": f"registry={bench.kit.registry.url}\n", "package.json": manifest})
+    bench.test_with_link("lib", is_like_pins=True)
+
+    change_library(bench, "registry", dependencies={BASE: "^1.0.0"})
+
+    check_refusal(bench, is_like_pins=True)
 
 
 @pytest.mark.long

@@ -17,6 +17,8 @@ from tests.toolchains.python_harness import create_projects
 long = pytest.mark.long
 SOURCE = "[tool.uv.sources]\nacme-base = "
 INDEX = '[[tool.uv.index]]\nname = "own"\nurl = "{index}"\n'
+GENERAL_INDEX = '[[tool.uv.index]]\nname = "general"\nurl = "{general}"\n'
+DEFAULT = "default = true\n"
 LIBRARIES = {
     "git": ("acme-base @ git+{git}", ""),
     "git-subfolder": ("acme-base @ git+{git}@main#subdirectory=copy ; python_version > '3'", ""),
@@ -29,6 +31,7 @@ LIBRARIES = {
     "member": ("acme-base", '[tool.uv.workspace]\nmembers = ["part"]\n' + SOURCE + "{{ workspace = true }}"),
     "named-index": ("acme-base", INDEX + "explicit = true\n" + SOURCE + '{{ index = "own" }}'),
     "index": ("acme-base", INDEX),
+    "index-after-default": ("acme-base", GENERAL_INDEX + DEFAULT + INDEX),
     "extra-index": ("acme-base", '[tool.uv]\nextra-index-url = ["{index}"]\n'),
     "override": ("acme-base", '[tool.uv]\noverride-dependencies = ["acme-base @ git+{git}"]\n'),
     "other-extra": ("acme-base", '[project.optional-dependencies]\ndev = ["acme-base @ {archive}"]\n'),
@@ -89,7 +92,8 @@ def addresses(projects):
         write_package(projects.folder / "stranger", "acme-base", version, code="OWNER = 'stranger'\n")
         kit.release(projects.folder / "stranger")
     index = f"{kit.index_url}own/"
-    return {"git": git, "index": index, "archive": f"{index}acme-base/{wheel.name}", "folder": base.as_uri()}
+    archive = f"{index}acme-base/{wheel.name}"
+    return {"git": git, "index": index, "general": kit.index_url, "archive": archive, "folder": base.as_uri()}
 
 
 def change_library(projects, addresses, requirement, rest=""):
@@ -108,7 +112,8 @@ def list_cases(kit, names):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("projects", "name"),
-    list_cases(UvKit, (*FOR_BOTH, *FOR_UV, "index", "extra-index")) + list_cases(PipKit, FOR_BOTH),
+    list_cases(UvKit, (*FOR_BOTH, *FOR_UV, "index", "index-after-default", "extra-index"))
+    + list_cases(PipKit, FOR_BOTH),
     indirect=["projects"],
 )
 def test_new_dependency_of_a_library_comes_from_its_source(projects, addresses, name):
@@ -278,9 +283,72 @@ def test_library_that_names_the_installers_own_index_gets_new_packages(projects,
 def test_library_that_names_the_public_index_gets_new_packages_from_the_users_mirror(projects, addresses):
     public = re.search(r"https://\S+/simple", projects.check(PRINT_PUBLIC_INDEX))[0]
     name_source(projects, addresses | {"index": public}, "uv-lock")
+    name_source(projects, addresses | {"index": public.replace(".", ".python.", 1)}, "pipfile")
+    name_source(projects, addresses | {"index": public.replace("https", "http")}, "index-url")
     change_library(projects, addresses, "acme-base")
 
     projects.link(projects.kit.setup)
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit], indirect=True)
+@pytest.mark.parametrize(
+    ("of_project", "variable", "of_library"),
+    [
+        (INDEX, "", GENERAL_INDEX + DEFAULT),
+        (INDEX, "", GENERAL_INDEX),
+        ("", "UV_INDEX", GENERAL_INDEX),
+        ("", "UV_DEFAULT_INDEX", GENERAL_INDEX + DEFAULT),
+        (GENERAL_INDEX + INDEX, "", GENERAL_INDEX + DEFAULT + INDEX),
+    ],
+)
+def test_link_is_refused_if_project_and_library_search_different_indexes_first(
+    projects, addresses, of_project, variable, of_library
+):
+    if variable:
+        shutil.copytree(projects.kit.folder / "index/acme-numbers", projects.kit.folder / "index/own/acme-numbers")
+        projects.kit.environment[variable] = addresses["index"]
+    write_files(projects.app, {"pyproject.toml": APP_MANIFEST + of_project.format(**addresses)})
+    projects.check(("uv", "lock"))
+    change_library(projects, addresses, "acme-base", of_library)
+
+    check_refusal(projects, "pyproject.toml")
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit], indirect=True)
+def test_library_may_add_an_index_after_those_of_the_project(projects, addresses):
+    first = GENERAL_INDEX.replace("{general}", "{general}empty/")
+    explicit = '[[tool.uv.index]]\nname = "other"\nurl = "{general}other/"\nexplicit = true\n'
+    write_files(projects.app, {"pyproject.toml": APP_MANIFEST + (explicit + first).format(**addresses)})
+    projects.check(("uv", "lock"))
+    change_library(projects, addresses, "acme-base", first + INDEX)
+
+    projects.link(projects.kit.setup)
+
+    assert read_owner(projects) == "acme"
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit], indirect=True)
+@pytest.mark.parametrize(("name", "has_index"), [("index-url", True), ("find-links", False)])
+def test_refusal_advises_an_index_only_if_there_is_one(projects, addresses, name, has_index):
+    name_source(projects, addresses, name)
+    change_library(projects, addresses, "acme-base")
+
+    with pytest.raises(AssertionError, match=NAMESAKE_WARNING) as failure:
+        projects.link(projects.kit.setup)
+
+    assert ("make that index" in str(failure.value)) == has_index
+
+
+@long
+@pytest.mark.parametrize("projects", [UvKit, PipKit], indirect=True)
+def test_check_of_sources_leaves_other_faults_to_the_installer_if_no_index_is_lost(projects, addresses):
+    name_source(projects, addresses | {"index": addresses["general"]}, "uv-lock")
+    change_library(projects, addresses, "acme-base>=3")
+
+    projects.link(projects.kit.setup, is_like_pins=True)
 
 
 @long

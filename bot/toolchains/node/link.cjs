@@ -1,7 +1,7 @@
 // Lets siblings stand in for packages: `node link.cjs PROGRAM SCRIPTS OPTION...`, in the working tree.
 //
 // PROGRAM is `npm` or `pnpm`, and gets the OPTIONs. SCRIPTS is `postponed` if the set-up has left out the install
-// scripts for the link to run them, and else `as-usual`.
+// scripts for the link to run them, and else `as-usual`. With `no-install`, the link only checks the siblings' sources.
 //
 // Each sibling of stand-ins.json is built and packed in a temporary copy, as for a release. The archives are then
 // installed in place of the pinned packages. Neither the siblings nor the project's tracked files change.
@@ -16,9 +16,10 @@ const fs = require("node:fs");
 const os = require("node:os");
 const path = require("node:path");
 const { copyFolder, readJson, removeTree, restoreAfter } = require("./files.cjs");
-const { listRegistryOptions, refuseNamesakes } = require("./sources.cjs");
+const { listLostSources, listRegistryOptions, refuseNamesakes } = require("./sources.cjs");
 
 const [projectProgram, projectScripts, ...projectOptions] = process.argv.slice(2);
+const project = { program: projectProgram, folder: process.cwd(), options: projectOptions, user: "this project" };
 const standIns = readJson(path.join(__dirname, "stand-ins.json"));
 const archives = new Map();
 
@@ -254,13 +255,15 @@ function replaceSpecifiers(manifest, replacements) {
 function installProject(options) {
   const linksFolder = path.join(__dirname, "archives");
   const links = writeArchives(process.cwd(), linksFolder, standIns);
-  const project = { program: projectProgram, folder: process.cwd(), options, user: "this project" };
-  checkSources(standIns, project, links, linksFolder);
+  checkSources(standIns, { ...project, options }, links, linksFolder);
+  if (projectScripts === "no-install") return;
   const install = projectProgram === "pnpm" ? installWithPnpm : installWithNpm;
   install(process.cwd(), links, options.map(quote).join(" "), linksFolder);
 }
 
 function linkProject() {
+  const sources = standIns.flatMap((standIn) => standIn.sources);
+  if (projectScripts === "no-install" && listLostSources(sources, project).length === 0) return;
   standIns.forEach(pack);
   if (projectScripts !== "postponed") {
     installProject(projectOptions);

@@ -43,7 +43,9 @@ def plan_script_link(
     stand_ins = [
         {**recipes[stand_in.pin.package], "exceptions": list_exceptions(stand_in.pin)} for stand_in in request.stand_ins
     ]
-    of_others = (source for named in sources.values() for source in named if source.packages not in recipes)
+    of_others = [source for named in sources.values() for source in named if source.packages not in recipes]
+    # If the project turns out to have these registries, a check needs no archive.
+    only_checks_registries = request.is_like_pins and all(source.address for source in of_others)
     # pnpm would otherwise notice the link before it runs a script, and install the pinned version again.
     variables = {"pnpm_config_verify_deps_before_run": "false"}
     # The project's own scripts may need the stand-ins' code. An install can only leave out all scripts or none.
@@ -53,10 +55,10 @@ def plan_script_link(
     scripts = "postponed" if postpones else "as-usual"
     return Link(
         files=_list_script_files(stand_ins),
-        commands=(("node", _SCRIPT, toolchain.name, scripts, *options),),
+        commands=(("node", _SCRIPT, toolchain.name, "no-install" if request.is_like_pins else scripts, *options),),
         variables=variables,
         replaced_setup={command: (*command, IGNORE_SCRIPTS) for command in installs if postpones},
-        builds=builds,
+        builds={} if only_checks_registries else builds,
         may_lose_sources=may_lose_any(of_others, request.files),
     )
 

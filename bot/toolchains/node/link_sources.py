@@ -23,6 +23,9 @@ _IN_COMMAND = re.compile(
 )
 _OTHER_SETTINGS = re.compile(r"(?i)(?:user|global)config\b|pnpmfile\b")
 _NODE_PROGRAM = re.compile(r"(?i)npm|yarn|\bbun\b")
+_INSTALL = re.compile(r"""(?m)\b(?:p?npm|yarn|bun)\b(?: -\S+)* (?:ci|i|install|add|up\w*)\b|\byarn["']?(?: -\S+)* ?$""")
+_HIDDEN_INSTALL = re.compile(r"install|bootstrap|\b(?:make|just|ci|setup(?!-node)|deps)\b|\.sh\b|uses: \.")
+_STEP_WITH_REGISTRY = re.compile(r"""\bregistry-url["']?: ?(\$\{\{.*?\}\}|[^\s,}]+)|\b(?:set|echo)\b.{0,200}registry""")
 _LOCKED_ARCHIVE = re.compile(
     r"""(https?://[^\s"]+?)(?:/download)?/(?:(@[\w.-]+)(?:/|%2[fF]))?[\w.-]+/(?:-/|\d+\.\d+\.\d+/)"""
 )
@@ -39,9 +42,10 @@ def read_all_members(library: ProjectFiles) -> dict[str, Table]:
 def list_named_sources(stand_in: StandIn) -> list[Source]:
     """List the sources of ``stand_in``. Those of the nearest file come first."""
     settings = stand_in.library.settings
+    owner = stand_in.library.repository.partition("/")[0]
     sources: list[Source] = []
     for path in sorted(settings, key=lambda path: (path != SET_UP, -path.count("/"), path)):
-        sources += _iter_file_sources(path, settings[path])
+        sources += _iter_file_sources(path, settings[path], owner)
     for folder in list_parents(stand_in.pin.folder):
         for member, manifest in read_all_members(enter_folder(stand_in.library.files, folder)).items():
             path = posixpath.join(folder, member, MANIFEST)
@@ -58,7 +62,7 @@ def choose_build_registries(sources: Iterable[Source]) -> list[Source]:
     return [*chosen.values()]
 
 
-def _iter_file_sources(path: str, text: str) -> Iterator[Source]:
+def _iter_file_sources(path: str, text: str, owner: str) -> Iterator[Source]:
     name = posixpath.basename(path)
     if name in (*npm_lock.LOCK_FILES, pnpm_lock.LOCK_FILE, "yarn.lock", "bun.lock"):
         yield from _read_lock_sources(path, text)
@@ -79,14 +83,46 @@ def _iter_file_sources(path: str, text: str) -> Iterator[Source]:
         yield from _iter_table_registries(path, table, ())
     elif name.startswith(".pnpmfile."):
         yield Source(path)
+    elif ".github/" in path:
+        for job in re.split(r"(?m)^ ?steps:", "\n".join(iter_lines(text))):
+            yield from _iter_job_registries(path, job, owner)
     elif not name.endswith(".lock"):
         yield from _iter_registries(path, filter(_NODE_PROGRAM.search, iter_lines(text)))
 
 
-def _iter_registries(path: str, commands: Iterable[str]) -> Iterator[Source]:
+def _iter_job_registries(path: str, job: str, owner: str) -> Iterator[Source]:
+    """Yield the registries of the steps of one job. One that is set only to publish is no source."""
+    steps = re.split(r"(?m)^(?= ?- [\w{-]+:)", job)
+    for position, step in enumerate(steps):
+        lines = step.splitlines()
+        for number, line in enumerate(lines):
+            if setting := _STEP_WITH_REGISTRY.search(line):
+                if _only_publishes("\n".join((*lines[number:], *steps[position + 1 :]))):
+                    continue
+                if setting[1]:
+                    yield from _list_registry(path, _read_step_scope(step, setting[1], owner), setting[1])
+            if _NODE_PROGRAM.search(line):
+                yield from _iter_registries(path, [line])
+
+
+def _only_publishes(commands: str) -> bool:
+    words = re.sub(r"\w+://\S+|(?m:^[ -]*(?:name|if|needs):.*|^ ?[\w-]+:$)", "", commands)
+    return bool(re.search("publish|release", words)) and not (_INSTALL.search(words) or _HIDDEN_INSTALL.search(words))
+
+
+def _read_step_scope(step: str, address: str, owner: str) -> str:
+    """Return the scope to which ``actions/setup-node`` gives its registry, or "" if it may be for all packages."""
+    step = re.sub(r"\$\{\{ ?github\.repository_owner ?\}\}", owner, step)
+    if scope := re.search(r"""\bscope: ["']?@?([\w.-]+)["']?(?:[\s,}]|$)""", step):
+        return f"@{scope[1].lower()}"
+    # GitHub's own registry is for the repository's owner, unless the step names a scope.
+    return f"@{owner.lower()}" if ".github.com" in address and "scope:" not in step else ""
+
+
+def _iter_registries(path: str, lines: Iterable[str]) -> Iterator[Source]:
     """Yield the registries that commands install from. The one to which a library is published is no source."""
-    for command in commands:
-        if "publish" not in command:
+    for command in (part for line in lines for part in re.split(r"&&|;", line)):
+        if "publish" not in re.sub(r"\w+://\S+", "", command) or _INSTALL.search(command):
             for option in _IN_COMMAND.finditer(command):
                 yield from _list_registry(path, option[1] or "", command[option.start() : option.end()])
             if _OTHER_SETTINGS.search(command):
@@ -96,7 +132,7 @@ def _iter_registries(path: str, commands: Iterable[str]) -> Iterator[Source]:
 def _list_registry(path: str, scope: str, value: str) -> list[Source]:
     sources = list_index_sources(path, value, f"{scope}/*" if scope else ALL_PACKAGES)
     # The default registry of yarn is another name for that of npm.
-    return [source for source in sources if not re.match(r"https://\w+\.yarn\w+\.\w+$", source.address)]
+    return [source for source in sources if not re.match(r"https?://\w+\.yarn\w+\.\w+$", source.address)]
 
 
 def _iter_table_registries(path: str, value: object, keys: tuple[str, ...]) -> Iterator[Source]:

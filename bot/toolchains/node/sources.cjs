@@ -52,7 +52,8 @@ function listLostSources(sources, { program, folder, options }) {
     if (!source.address) return true;
     const address = normalizeAddress(source.address);
     const used = normalizeAddress(readSetting(getRegistryKey(source)) || readSetting("registry"));
-    return address !== used && address !== ask("public", readPublicRegistry);
+    // Older lock files have the public registry without TLS.
+    return address !== used && address.replace(/^http:/, "https:") !== ask("public", readPublicRegistry);
   });
 }
 
@@ -144,4 +145,4 @@ function refuseNamesakes(standIns, install) {
   throw new Error(explainRefusal(findUser(lost[0]), what, lost, install.user));
 }
 
-module.exports = { listRegistryOptions, refuseNamesakes };
+module.exports = { listLostSources, listRegistryOptions, refuseNamesakes };

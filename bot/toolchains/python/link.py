@@ -9,7 +9,7 @@ from bot.frozen import dataclass
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.link_sources import list_index_options, list_new_build_requirements, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
-from bot.toolchains.sources import may_lose_any
+from bot.toolchains.sources import ALL_PACKAGES, may_lose_any
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
 from bot.vocabulary import PinKind
 
@@ -60,7 +60,8 @@ def plan_python_link(
         }
         for stand_in in request.stand_ins
     }
-    of_others = (source for named in sources.named.values() for source in named if source.packages not in linked)
+    of_others = [source for named in sources.named.values() for source in named if source.packages not in linked]
+    only_checks_indexes = request.is_like_pins and all(source.packages == ALL_PACKAGES for source in of_others)
     adds_indexes = environment.uses_uv and not request.is_like_pins
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
@@ -81,15 +82,17 @@ def plan_python_link(
         "source_options": sources.options,
         "source_constraints": sources.constraints,
         "held": sorted(sources.held),
+        "only_checks_indexes": only_checks_indexes,
     }
     script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
     # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
     import_path = {"PYTHONPATH": str(request.tree / _FOLDER / "packages")}
+    builds = {package: _plan_build(script, origin, environment, installs) for package, origin in origins.items()}
     return Link(
         files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
-        builds={package: _plan_build(script, origin, environment, installs) for package, origin in origins.items()},
+        builds={} if only_checks_indexes else builds,
         may_lose_sources=may_lose_any(of_others, request.files),
     )
 

@@ -27,7 +27,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from email import message_from_bytes
 from importlib import metadata
-from itertools import takewhile
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
@@ -75,7 +74,7 @@ class Origin:
     build_folder: str
     """The folder for the ready-made wheel. A person's clone has none, since the person edits the sibling."""
     sources: list[dict[str, str]]
-    """The ``place``, ``packages`` and ``address`` of each source that it names."""
+    """The ``place``, ``packages`` and ``address`` of each source that it names. Indexes are in its own order."""
     index_options: list[str]
     """The options that give its own indexes to uv, for the build."""
     new_build_requirements: list[str]
@@ -112,6 +111,8 @@ class LinkPlan:
     """What pip needs for that."""
     held: list[str]
     """The packages with a source that the installer does not get. Only their installed versions may be used."""
+    only_checks_indexes: bool
+    """Whether nothing needs a link if the installer has the siblings' indexes."""
 
 
 @dataclass(frozen=True)
@@ -126,6 +127,9 @@ class Wheel:
 
 
 def link_siblings(plan: LinkPlan, scratch: Path) -> None:
+    options = gather_index_options(plan.install_commands)
+    if plan.only_checks_indexes and not check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)[1]:
+        return
     is_in_tree = Path.cwd().resolve() in Path(sys.prefix).resolve().parents
     if plan.is_in_tree and not is_in_tree:
         sys.exit(
@@ -133,7 +137,6 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
             "Let the set-up install into `.venv`, or name its environment with `uv pip install --python`."
         )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
-    options = gather_index_options(plan.install_commands)
     wheels = []
     for sibling in plan.siblings:
         # A ready-made wheel may have been built with an index that the installer of a git pin will lack.
@@ -141,7 +144,7 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
         file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=plan.uses_uv)
         wheels.append(read_wheel(sibling, file))
     replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
-    install_dependencies(plan, wheels, [*plan.index_options, *options], scratch)
+    install_dependencies(plan, wheels, add_indexes(plan.index_options, options), scratch)
     hide_removed_modules(replaced_modules)
     if is_in_tree:
         extend_import_path()
@@ -150,11 +153,11 @@ def link_siblings(plan: LinkPlan, scratch: Path) -> None:
 def install_dependencies(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
     """Install ``wheels`` with what they need. If the installer lacks an index of theirs, that must need no index."""
     install = install_with_uv if plan.uses_uv else install_with_pip
-    options, places = check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)
-    if not places:
+    options, lost = check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)
+    if not lost:
         install(plan, wheels, options, scratch)
         return
-    refusal = explain_refusal("they need a new package", places)
+    refusal = explain_refusal("they need a new package", lost)
     try:
         install(plan, wheels, ["--no-index"], scratch)
     except LinkError as error:
@@ -165,42 +168,74 @@ def install_dependencies(plan: LinkPlan, wheels: list[Wheel], options: list[str]
         raise LinkError(refusal)
 
 
-def explain_refusal(need: str, places: list[str]) -> str:
-    return (
+def explain_refusal(need: str, lost: list[dict[str, str]]) -> str:
+    places = ", ".join(sorted({source["place"] for source in lost}))
+    refusal = (
         f"The siblings cannot be linked, since {need}, and name a source that this project lacks, in "
-        f"{', '.join(places)}. {NAMESAKE_WARNING} Let the project itself require that package, from the right "
-        "source. Or make that index the project's first with uv, or its only one with pip."
+        f"{places}. {NAMESAKE_WARNING} Let the project itself require that package, from the right source."
     )
+    if all(source["address"] for source in lost):
+        refusal += " Or make that index the project's first with uv, or its only one with pip."
+    return refusal
 
 
-def check_indexes(origins: Sequence[Origin], options: list[str], *, uses_uv: bool) -> tuple[list[str], list[str]]:
-    """Return the options for the installer, and the places that name an index in which it would not search first."""
+def add_indexes(offered: list[str], options: list[str]) -> list[str]:
+    """Return uv's ``options`` with the siblings' indexes ``offered``, as far as none displaces one of the project.
+
+    Where both have an index of their own, either one may have a namesake of the other's package.
+    """
+    searched = list_searched_indexes(options, uses_uv=True) if offered and "--no-index" not in options else []
+    if not searched:
+        return options
+    *added, default = searched
+    public = find_public_addresses(uses_uv=True)
+    usable = {}
+    for option in offered:
+        name, _, index = option.partition("=")
+        address = normalize_address(re.sub(r"^[^:]*=", "", index))
+        if address not in public and (name == "--index" or default in public):
+            usable[address] = f"--index={index}"
+    is_extension = len(usable) > len(added) and list(usable)[: len(added)] == added
+    return [*options, *usable.values()] if is_extension else options
+
+
+def check_indexes(
+    origins: Sequence[Origin], options: list[str], *, uses_uv: bool
+) -> tuple[list[str], list[dict[str, str]]]:
+    """Return the options for the installer, and the indexes that it would not search first, in their own order."""
     sources = [[source for source in origin.sources if source["packages"] == ALL_PACKAGES] for origin in origins]
     if not any(sources) or "--no-index" in options:
         return options, []
-    public = find_public_index(uses_uv=uses_uv)
+    public = find_public_addresses(uses_uv=uses_uv)
     searched = list_searched_indexes(options, uses_uv=uses_uv)
-    places = set()
+    lost = []
     for named in sources:
-        own = {source["address"] for source in named} - {public}
+        own = list(dict.fromkeys(source["address"] for source in named if source["address"] not in public))
         # uv stops at the first index that has a name. pip takes the highest version that any of them has.
-        safe = list(takewhile(own.__contains__, searched)) if uses_uv or len(searched) == 1 else []
-        places |= {source["place"] for source in named if source["address"] in own.difference(safe)}
+        first = searched if uses_uv or len(searched) == 1 else []
+        known = [address for address in own if address]
+        safe = [address for count, address in enumerate(known, 1) if first[:count] == known[:count]]
+        lost += [source for source in named if source["address"] in own and source["address"] not in safe]
         if uses_uv and safe:
             others = (option for option in options if not option.startswith("--index-strategy"))
             options = [*others, "--index-strategy=first-index"]
-    return options, sorted(places)
+    return options, lost
 
 
-def find_public_index(*, uses_uv: bool) -> str | None:
-    """Return the index that the installer has without any settings. Whoever uses another has chosen that for it."""
+def find_public_addresses(*, uses_uv: bool) -> set[str]:
+    """Return the addresses of the installer's index without any settings. Another one is chosen in its place."""
     variables = {name: text for name, text in os.environ.items() if not name.startswith(("UV_", "PIP_"))}  # noqa: TID251
     if uses_uv:
         text = ask_installer([*UV_INDEXES, "--no-config", "--no-cache"], variables)
     else:
         text = ask_installer([*PIP, "install", "--help"], {**variables, "PIP_CONFIG_FILE": os.devnull})
-    address = re.search(r"--index-url\s[^:]*?(https://[^\s)]+)", text)
-    return normalize_address(address[1]) if address else None
+    address = re.search(r"--index-url\s[^:]*?https://([^\s)]+)", text)
+    if address is None:
+        return set()
+    current = address[1].rstrip("/")
+    # Older files have it below the domain of Python, or without TLS.
+    locations = (current, current.replace(".", ".python.", 1))
+    return {f"{scheme}://{location}" for scheme in ("https", "http") for location in locations}
 
 
 def list_searched_indexes(options: list[str], *, uses_uv: bool) -> list[str]:
@@ -304,10 +339,10 @@ def check_build_sources(origin: Origin, options: list[str], *, uses_uv: bool) ->
     needed = origin.new_build_requirements
     if not needed:
         return options
-    options, places = check_indexes([origin], [*origin.index_options, *options], uses_uv=uses_uv)
-    places += [source["place"] for source in origin.sources if source["packages"] in needed]
-    if places:
-        raise LinkError(explain_refusal(f"they need {', '.join(needed)} for their build", places))
+    options, lost = check_indexes([origin], add_indexes(origin.index_options, options), uses_uv=uses_uv)
+    lost += [source for source in origin.sources if source["packages"] in needed]
+    if lost:
+        raise LinkError(explain_refusal(f"they need {', '.join(needed)} for their build", lost))
     return options
 
 

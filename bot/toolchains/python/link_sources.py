@@ -71,15 +71,18 @@ def list_new_build_requirements(
 
 
 def list_index_options(project: ProjectFiles, stand_ins: Iterable[StandIn]) -> list[str]:
-    """Return the options with which uv searches the siblings' own indexes first, unless the project has them all."""
+    """Return the options that name the siblings' own indexes in uv's order, unless the project has them all."""
     own = {get_text(index, "url"): index for index in _list_indexes(project)}
     libraries = (files for stand_in in stand_ins for files in (stand_in.package_files, stand_in.library.files))
     of_siblings = {get_text(index, "url"): index for files in libraries for index in _list_indexes(files)}
     if of_siblings.keys() <= own.keys():
         return []
-    # The name chooses the variables that have the index's password.
-    named = (f"{get_text(own.get(address, index), 'name')}={address}" for address, index in of_siblings.items())
-    return [f"--index={index.removeprefix('=')}" for index in named]
+    options = []
+    for address, index in sorted(of_siblings.items(), key=lambda pair: bool(pair[1].get("default"))):
+        # The name chooses the variables that have the index's password.
+        named = f"{get_text(own.get(address, index), 'name')}={address}".removeprefix("=")
+        options.append(f"--default-index={named}" if index.get("default") else f"--index={named}")
+    return options
 
 
 def _list_usable_sources(request: LinkRequest, stand_in: StandIn, *, uses_uv: bool) -> set[str]:
@@ -157,7 +160,7 @@ def _format_constraint(name: str, source: Table) -> str:
 
 
 def _list_indexes(files: ProjectFiles) -> list[Table]:
-    """Return the indexes in which uv searches all packages of a project, in its order."""
+    """Return the indexes in which uv searches all packages of a project, in the order of its settings."""
     settings = parse_toml(files.texts["uv.toml"]) if "uv.toml" in files.texts else _read_settings(files)
     indexes = (
         *map(as_table, as_list(settings.get("index"))),

@@ -3,38 +3,58 @@
 import json
 import posixpath
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from bot.toolchains.python.pins import list_passed_requirements, select_manifests
 from bot.toolchains.python.requirements import NAME_PATTERN, normalize_folder, normalize_name, read_package_name
-from bot.toolchains.source_files import SET_UP, get_file_name, iter_lines, list_includes, list_parents
+from bot.toolchains.source_files import SET_UP, get_file_name, iter_lines, list_includes, list_installs, list_parents
 from bot.toolchains.sources import ALL_PACKAGES, Source, list_addresses, list_index_sources
 from bot.toolchains.toolchain import StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
-_INDEX_SETTING = re.compile(r"(?i)index[-_]urls?\b|(?:default[-_]|\buv_)index\b|\bindexserver\b")
+_SETTING = re.compile(
+    r"""(?i)(?:extra[-_])?index[-_]urls?\b | (?<=--)default-index\b | (?<=uv_)default_index\b
+    | \buv_index\b | \bindexserver\b
+    | (?P<unknown>(?:find|dependency)[-_]links\b(?!\W*(?:\[\s*\]|None))
+      | (?:\b|(?<=pip_))no[-_]index\b(?!\W*(?:false|no|0)\b) | (?:pip|uv)_config_file\b)""",
+    re.VERBOSE,
+)
+_ABOUT_PACKAGES = re.compile(
+    r"(?i)(?<![a-z])(?:pip|uv|pypi)(?![a-z])|/\+?simple\b|extra.index|--(?:default-index|index-url|find-links)"
+    r"|\b(?:index-url|find-links) ?="
+)
+"""Tells a setting of an installer from another program's setting of the same name."""
+_OPTION = re.compile(
+    r"""(?:^|(?<=[\s"']))(?:-i|--(?:index|extra-i[a-z-]*|pypi-url)\b(?!-)|(?P<unknown>-f|--config-file\b))"""
+)
+_INDEX_OF_A_RUN = re.compile(r"\buv run(?: --\S+(?: [^-\s]\S*)?)*? (--index[ =]\S*(?:://|\$)\S*)")
 _INDEX_LIST = re.compile(r"index-urls?\s*=\s*\[[^\]]*\]")
-_INDEX_OPTION = re.compile(r"""(?:^|[\s"'])(?:-i|--(?:index|extra-i[a-z-]*|pypi-url)\b(?!-))""")
-_OTHER_SETTING = re.compile(
-    r"(?i)(?:find|dependency)[-_]links\b(?!\W*\[\s*\])|\bno[-_]index\b(?!\W*(?:false|no|0)\b)"
-    r"|(?:pip|uv)_config_file\b"
-)
-_OTHER_OPTION = re.compile(r"""(?:^|[\s"'])(?:-f|--config-file\b)""")
-_INSTALL_COMMAND = re.compile(
-    r"\b(?:pip[\d.]*|uv)\b[^|&;]*?\b(?:install|sync|wheel|download|add|lock|compile)\b[^|&;]*|\.install\(.*"
-)
+_PASSED_VARIABLES = re.compile(r"(?m)^ ?pass_?env ?=(?: ?\[[^\]]*\]|.*(?:\n [^=\n]*$)*)")
+_TOX_REQUIREMENTS = re.compile(r"(?m)^deps ?=.*(?:\n .*)*")
 _HARMLESS_OPTION = re.compile(
     r"-[rce]|--(?:requirement|constraint|editable|hash|pre|prefer-binary|no-binary|only-binary|require-hashes"
     r"|use-feature|trusted-host|config-settings|index-url|extra-index-url)\b|-i"
 )
 _NAME_WITH_ADDRESS = re.compile(
-    rf"""(?<![\w.-])({NAME_PATTERN})(?:\[[\w., -]*\])?[ \t]*@[ \t]*(?:[\w+]+:|[./{{$])[^\s"']*"""
+    rf"""(?<![\w./:${{-])({NAME_PATTERN})(?:\[[\w., -]*\])?[ \t]*@[ \t]*(?:[a-zA-Z][\w+]*:|[./{{$])[^\s"']*"""
 )
 _LOCATION = re.compile(
     r"""(?:git|hg|svn|bzr)\+\w+[:@]\S+ | file:\S+ | \S+\.(?:whl|zip|tgz|tar\.\w+)(?:[#?]\S*)? | \.\.?[/\\]\S+""",
     re.VERBOSE,
 )
-_REQUIREMENT_SUFFIXES = (".txt", ".in", ".pip")
+_VCS_ADDRESS = re.compile(r"""\b(?:git|hg|svn|bzr)\+\w+[:@][^\s"']+""")
+_ARGUMENT = re.compile(r"""([\s"'](?:(?:-f|--find-links)["', =]*)?([^\s"',]+))""")
+_OWN_BUILD = re.compile(r"(?:\./)?(?:(?:[\w${}()-]+/)*(?:dist|wheelhouse)(?:/.*)?|\*[^/]*)")
+_WHEEL_NAME = r"([\w.]+)-[^/\\]*\.whl\b"
+_ARCHIVE_SUFFIXES = (".whl", ".zip", ".tgz", ".tar.gz")
+_REQUIREMENTS_PATH = re.compile(r"(?i)(?:requirement|reqs|constraint|dependencies|deps).*\.(?:txt|in)$|\.pip$")
+_REQUIREMENT_LINE = re.compile(
+    rf"""(?m)^[ ]?(?:-[rcefi][ ]\S+$ | -[if]\w+:// | --(?:(?:extra-)?index-url|find-links|no-index|editable)\b
+    | {NAME_PATTERN}(?:\[.*\])?[ ]?(?:[=~><]=[ ]?\d|@[ ]?[a-z+]+:/) | \S+\.whl$ | git\+\w+://)""",
+    re.VERBOSE,
+)
+_PROSE_LINE = re.compile(r"(?m)^[ ]?(?:[*-] )?[^\W\d]\w*[,:]? [^\W\d]")
+_TOOL_FILE = re.compile(r"(?:pyproject|uv|hatch|pixi|pdm|poetry|tox)\.toml|pip\..*|tox\.ini|.*\.(?:cfg|py)|Pipfile")
 _INDEX_LISTS = ("index", "source", "sources")
 _PACKAGE_TABLE = re.compile(r".*(?:dependencies|packages|sources|overrides)|default|develop")
 _SOURCE_KEYS = {"git", "hg", "svn", "url", "path", "file", "source", "index", "workspace"}
@@ -42,41 +62,97 @@ _LOCKED_SOURCE_KEYS = {"source", "git", "url", "path", "vcs", "archive", "direct
 
 
 def list_named_sources(stand_in: StandIn, known: Collection[str]) -> list[Source]:
-    """List the sources of ``stand_in``. An address without a name may be that of a package ``known``."""
+    """List the sources of ``stand_in``, with its indexes in the order in which it searches them.
+
+    An address without a name may be that of a package ``known``.
+    """
     settings = stand_in.library.settings
     included = {get_file_name(name) for text in settings.values() for name in list_includes(text)}
     sources: list[Source] = []
-    for path, text in settings.items():
+    # uv's own settings tell the order best, and a lock file does not tell it.
+    for path in sorted(settings, key=lambda path: (not path.endswith(".toml"), "lock" in path)):
         name = posixpath.basename(path)
         if name.endswith(".lock") or name.startswith("pylock."):
-            sources += _iter_locked_sources(stand_in, path, text)
+            sources += _iter_locked_sources(stand_in, path, settings[path])
         elif not name.endswith(".json") and name != "pnpm-lock.yaml":
-            lists_requirements = name.endswith(_REQUIREMENT_SUFFIXES) or (name in included and ".toml" not in name)
-            # A list of TOML may have a line for each item.
-            joined = _INDEX_LIST.sub(lambda found: " ".join(found[0].split()), "\n".join(iter_lines(text)))
-            for line in joined.splitlines():
-                sources += _iter_indexes(path, line, lists_requirements=lists_requirements)
-                packages = _iter_located_packages(stand_in, path, line, known, lists_requirements=lists_requirements)
-                sources += (Source(path, package) for package in packages)
-            if _includes_unread_file(stand_in, text, is_certain=lists_requirements or path == SET_UP):
-                sources.append(Source(path))
-            sources += _iter_table_sources(path, _parse_tables(name, text))
+            sources += _iter_table_sources(path, _parse_tables(name, settings[path]))
+            text = _simplify_text(settings[path], stand_in.library.repository)
+            lists_requirements = (name in included and ".toml" not in name) or _is_requirements_file(path, text)
+            if lists_requirements or _REQUIREMENTS_PATH.search(path) or not name.endswith(".txt"):
+                sources += _iter_text_sources(stand_in, path, text, known, lists_requirements=lists_requirements)
+    defaults = {source.address for source in sources if source.is_default}
+    sources.sort(key=lambda source: source.address in defaults)
     return [source for source in dict.fromkeys(sources) if source.packages not in ("", stand_in.pin.package)]
 
 
-def _iter_indexes(path: str, line: str, *, lists_requirements: bool) -> Iterator[Source]:
+def _simplify_text(text: str, repository: str) -> str:
+    """Return ``text`` with each setting on one line, and with each expression of a workflow as one word."""
+    lines = (line for line in iter_lines(text) if not line.startswith((" - name: ", "- name: ")))
+    text = _PASSED_VARIABLES.sub("", "\n".join(lines))
+    text = re.sub(r"\$\{\{.*?\}\}", "$VALUE", re.sub(r"\$\{\{ ?github\.repository ?\}\}", repository, text))
+    return _INDEX_LIST.sub(lambda found: " ".join(found[0].split()), text)
+
+
+def _is_requirements_file(path: str, text: str) -> bool:
+    """Return whether the name or the content of a file shows that it is for pip. Most ``.txt`` files are documents."""
+    has_requirement = path.endswith((".txt", ".in")) and _REQUIREMENT_LINE.search(text)
+    return bool(has_requirement or _REQUIREMENTS_PATH.search(path)) and not _PROSE_LINE.search(text)
+
+
+def _iter_text_sources(
+    stand_in: StandIn, path: str, text: str, known: Collection[str], *, lists_requirements: bool
+) -> Iterator[Source]:
+    """Yield the sources in the lines of a file of requirements, of settings or of commands."""
+    of_tox = "\n".join(_TOX_REQUIREMENTS.findall(text)).splitlines()
+    for line in text.splitlines():
+        if not lists_requirements:
+            line = _drop_own_builds(line, stand_in.library.files.paths)  # noqa: PLW2901 only the rest counts
+        yield from _iter_indexes(path, line, lists_requirements=lists_requirements, is_for_tox=line in of_tox)
+        packages = _iter_located_packages(stand_in, path, line, known, lists_requirements=lists_requirements)
+        yield from (Source(path, package) for package in packages)
+    if _includes_unread_file(stand_in, text, is_certain=lists_requirements or path == SET_UP):
+        yield Source(path)
+
+
+def _drop_own_builds(line: str, paths: Collection[str]) -> str:
+    """Return ``line`` without the arguments that install what the library has just built, as from ``dist/``."""
+    for command in list_installs(line):
+        rest = command
+        for argument, location in _ARGUMENT.findall(command):
+            if _is_own_build(location.replace("\\", "/"), paths):
+                rest = rest.replace("--no-index", "")
+                # A wheel with a name may be that of another package.
+                if not re.search(_WHEEL_NAME, location):
+                    rest = rest.replace(argument, "", 1)
+        line = line.replace(command, rest)
+    return line
+
+
+def _is_own_build(location: str, paths: Collection[str]) -> bool:
+    if not _OWN_BUILD.fullmatch(location):
+        return False
+    folder = normalize_folder(re.sub(r"[^/]*[*.][^/]*$", "", location))
+    return not any(path.endswith(_ARCHIVE_SUFFIXES) and posixpath.dirname(path) == folder for path in paths)
+
+
+def _iter_indexes(path: str, line: str, *, lists_requirements: bool, is_for_tox: bool) -> Iterator[Source]:
     """Yield the indexes and folders of archives that one line names."""
     is_option = re.match(r"\s*(?:deps\s*=\s*|-\s+)?--?[a-z]", line) is not None
-    # Scripts have options of other programs too.
-    is_for_pip = is_option and (lists_requirements or path.endswith((".ini", ".cfg")) or "://" in line)
-    options = line if is_for_pip else " ".join(_INSTALL_COMMAND.findall(line))
-    is_unknown = lists_requirements and is_option and not _HARMLESS_OPTION.match(line.strip())
-    if is_unknown or _OTHER_SETTING.search(line) or _OTHER_OPTION.search(options):
+    if lists_requirements and is_option and not _HARMLESS_OPTION.match(line.strip()):
         yield Source(path)
-    elif setting := _INDEX_SETTING.search(line) or _INDEX_OPTION.search(options):
-        value = setting.string[setting.end() :]
-        yield from list_index_sources(path, value)
-    elif path.endswith(("pip.conf", "pip.ini", ".cfg")) and re.fullmatch(r"\s+\S+://\S+/simple/?", line):
+        return
+    # Scripts have the options and settings of other programs too.
+    has_address = re.search(r"""(?:^|\s)(?:-[if]|--[\w-]+)[ ="']*\w+://""", line) is not None
+    is_for_pip = lists_requirements or is_for_tox or (is_option and has_address)
+    commands = [line] if is_for_pip else [*list_installs(line), *_INDEX_OF_A_RUN.findall(line)]
+    has_settings = is_for_pip or _TOOL_FILE.fullmatch(posixpath.basename(path)) or _ABOUT_PACKAGES.search(line)
+    settings = [*_SETTING.finditer(line)] if has_settings else []
+    for setting in (*settings, *(option for command in commands for option in _OPTION.finditer(command))):
+        # The value ends where the next option or variable begins.
+        value = re.split(r"""\s["']?(?:--?[a-z]|(?:PIP|UV)_\w+=)""", setting.string[setting.end() :])[0]
+        is_default = re.fullmatch(r"(?i)-i|index.url|default.index", setting[0]) is not None
+        yield from list_index_sources(path, "" if setting["unknown"] else value, is_default=is_default)
+    if path.endswith(("pip.conf", "pip.ini", ".cfg")) and re.fullmatch(r"\s+\S+://\S+/simple/?", line):
         yield from list_index_sources(path, line)
 
 
@@ -91,28 +167,47 @@ def _iter_located_packages(
         is_path = re.fullmatch(r"(?!https?:\S*[^/]$)[^\s-]\S*[/\\]\S*", word) or word != rest.partition(";")[0].strip()
         locations = [word] if is_path or _LOCATION.fullmatch(word) else []
     else:
-        arguments = re.sub(r"(?:-[rc]|--(?!editable)[\w-]+)[ =]+\.\S+", "", " ".join(_INSTALL_COMMAND.findall(rest)))
+        arguments = re.sub(r"(?:-[rc]|--(?!editable)[\w-]+)[ =]+\.\S+", "", " ".join(list_installs(rest)))
         words = re.split(r"""[\s"',()]+""", arguments)
-        locations = [word for word in words if _LOCATION.fullmatch(word) and not re.search(r"dist[/\\]|\.txt$", word)]
-        locations += re.findall(r"""\b(?:git|hg|svn|bzr)\+\w+://[^\s"']+""", rest)
+        locations = [word for word in words if _LOCATION.fullmatch(word) and not word.endswith(".txt")]
+        locations += _VCS_ADDRESS.findall(rest)
     for location in locations:
-        yield _identify_package(stand_in, posixpath.dirname(path), location, known)
+        package = _identify_package(stand_in, posixpath.dirname(path), location, known)
+        # Scripts also install tools and other versions from git, which say nothing of the library's other packages.
+        if package == ALL_PACKAGES and not lists_requirements and path != SET_UP and _VCS_ADDRESS.match(location):
+            yield from _guess_packages(stand_in, location)
+        else:
+            yield package
 
 
 def _identify_package(stand_in: StandIn, folder: str, location: str, known: Collection[str]) -> str:
     """Return the name of the package at an address or a path, or ``ALL_PACKAGES`` if only its build would tell."""
-    if named := re.search(rf"[#&]egg=({NAME_PATTERN})|([\w.]+)-[^/\\]*\.whl\b", location):
+    if named := re.search(rf"[#&]egg=({NAME_PATTERN})|{_WHEEL_NAME}", location):
         return normalize_name(named[1] or named[2])
-    path = location.partition("[")[0].replace("\\", "/")
+    path = re.sub(r"^file:(?!/)", "", location.partition("[")[0].replace("\\", "/"))
     for start in (folder, *list_parents(stand_in.pin.folder)):
         manifests = select_manifests(stand_in.library.files, normalize_folder(posixpath.join(start, path)))
         if name := read_package_name(manifests):
             return name
     if normalize_folder(path) == "":
         return stand_in.pin.package
-    repository = re.sub(r"(?:\.git\b|@[^:]*$|#|/$).*", "", re.sub(r"://[^/]*", "", path))
-    guess = normalize_name(get_file_name(repository))
+    guess = _read_repository_name(path)
     return guess if guess in known else ALL_PACKAGES
+
+
+def _read_repository_name(address: str) -> str:
+    path = re.sub(r"://[^/]*", "", address)
+    return normalize_name(get_file_name(re.sub(r"(?:\.git\b|@[^:]*$|#|/$).*", "", path)))
+
+
+def _guess_packages(stand_in: StandIn, address: str) -> Sequence[str]:
+    """Return the names that the package in a repository may have, such as ``base`` and the required ``acme-base``."""
+    subfolder = re.search(r"subdirectory=([^&]*[^&/])", address)
+    name = normalize_name(get_file_name(subfolder[1])) if subfolder else _read_repository_name(address)
+    if not name:
+        return [ALL_PACKAGES]
+    required = (item.name for item in list_passed_requirements(stand_in.library.files, stand_in.pin.folder))
+    return [name, *(other for other in required if name in other or other in name)]
 
 
 def _includes_unread_file(stand_in: StandIn, text: str, *, is_certain: bool) -> bool:
@@ -136,7 +231,8 @@ def _iter_table_sources(path: str, table: Table) -> Iterator[Source]:
                 # uv searches an explicit index only for the packages that name it.
                 if "url" in index and not index.get("explicit"):
                     is_flat = index.get("format") == "flat" or index.get("type") == "find_links"
-                    yield from list_index_sources(path, "" if is_flat else get_text(index, "url"))
+                    address = "" if is_flat else get_text(index, "url")
+                    yield from list_index_sources(path, address, is_default=bool(index.get("default")))
         if key == "pypi":  # PDM's own settings
             for index in (as_table(value), *map(as_table, as_table(value).values())):
                 yield from list_index_sources(path, get_text(index, "url")) if "url" in index else ()

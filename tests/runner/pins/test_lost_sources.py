@@ -72,3 +72,24 @@ async def test_library_does_not_merge_if_its_follower_would_get_a_namesake(tmp_p
 
         assert "a source that the library names" in (await plan.find_request_row(LIBRARY_PULL)).note
         assert not plan.is_merged(LIBRARY_PULL)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("script", ["", "pip install git+https://git.example.test/acme/tool"], ids=["none", "tool"])
+async def test_follower_fails_if_it_cannot_install_the_library_for_another_reason(tmp_path, script):
+    async with open_pinned_plan(tmp_path, FollowerKit) as plan:
+        plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
+        lock = f'[[package]]\nname = "acme-absent"\nsource = {{ registry = "{plan.kit.index_url}" }}\n'
+        manifest = format_library_manifest("1.1.0", ["acme-absent"])
+        files = {"pyproject.toml": manifest, "uv.lock": lock, "tools.sh": script}
+        plan.lab.scripts.set(LIBRARY_ISSUE, Step(write=plan.kit.library_change | files))
+        await plan.run_once()
+        await plan.skip_minutes(1)
+
+        await plan.request_merge()
+        runner = asyncio.create_task(plan.run_once())
+        await plan.skip_time_until(runner.done)
+
+        note = (await plan.find_request_row(LIBRARY_PULL)).note
+        assert "`web` fails with this change" in note
+        assert "a source that the library names" not in note

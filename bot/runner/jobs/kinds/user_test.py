@@ -23,7 +23,8 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
-from bot.runner.testing.judging import CommitJudge
+from bot.runner.testing.judging import CommitJudge, Judgement
+from bot.runner.testing.results import SuiteRun
 
 _CHECKOUT_NAME = "user"
 _OUTCOME_TEXTS = {"passed": "has no new failure", "failed": "fails"}
@@ -72,12 +73,15 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     base = BaseCommit(user.repository, user.remote, user.remote.default_branch, user.commit)
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
     linked = await gather_surroundings(parts, user.repository, user.remote, user.commit, libraries)
-    if failure := await check_library_sources(tester, target, linked, linked.stand_ins):
-        if not failure.is_for_namesake:
-            raise _NotComparable("ecos cannot tell whether it has the sources of the library's packages.")
+    failure = await check_library_sources(tester, target, linked, linked.stand_ins)
+    if failure and failure.is_for_namesake:
         name = "a source that the library names, and this user lacks"
         return ReportUserTest("failed", files=tuple(merger.files), new_failures=(name,), new_failure_count=1)
-    judgement = await CommitJudge(tester, target, surroundings, is_merge=True).judge()
+    if failure:
+        # The user's own installer must not run, since nothing has shown that it would take no namesake.
+        judgement = Judgement(SuiteRun(set_up_failure=failure))
+    else:
+        judgement = await CommitJudge(tester, target, surroundings, is_merge=True).judge()
     base_run = judgement.base_run
     if judgement.run.set_up_failure:
         base_run = await run_suite_on_base(parts, base, tester.log, with_tests=False)
