@@ -32,8 +32,8 @@ whether to merge. Find out whether the change really does what the issue asks, a
 Passing tests prove little: the author could write them to fit its code. Many changes are sound, and a false alarm
 costs the maintainer's time too.
 
-The current folder is a scratch checkout with the change. Read, run and edit what you like here: nothing is kept.
-Do not repair the work. Nobody can answer questions.
+The current folder is a scratch checkout with the change, and with its diff in `{diff_file}`.
+Read, run and edit what you like here: nothing is kept. Do not repair the work. Nobody can answer questions.
 
 ## How to review
 
@@ -65,7 +65,7 @@ For each numbered criterion, give one status:
 - `not-met`: some part of it does not hold. Say which.
 - `cannot-tell`: neither running nor reading this checkout can show it, for example since it needs a person.
 
-A maintainer's later word counts before the issue's text.
+A criterion that describes a fault is met once that fault is gone. A maintainer's later word counts before the issue.
 
 List a finding only if a maintainer would refuse to merge because of it, and you can say what goes wrong: the input,
 the result, and the right result. Do not repeat a criterion that is not met. These are no findings: style, names,
@@ -94,7 +94,7 @@ issue had to meet it or breaks it, and `cannot-tell` if it needs the others.
 """
 _EARLIER_TESTS_SENTENCES = {
     EarlierTestsOutcome.NOT_NEEDED: "The newest commit changes no existing test.",
-    EarlierTestsOutcome.PASS: "The tests from before the change pass on the new code too.",
+    EarlierTestsOutcome.PASS: "The tests from before the change have no new failure on the new code.",
     EarlierTestsOutcome.FAIL: (
         "Some tests from before the change FAIL on the new code. That is right only where the issue "
         "asks for the new behaviour: check each."
@@ -169,6 +169,7 @@ def render_review_prompt(material: ReviewMaterial) -> str:
         item=material.item,
         start=material.start[:12],
         answer_file=material.answer_file,
+        diff_file=DIFF_FILE,
         language=material.language.name.title(),
     )
     criteria = (f"{number}. {' '.join(criterion.split())}" for number, criterion in enumerate(material.criteria, 1))
