@@ -1,18 +1,18 @@
 """Picks from the output of a test program the lines that say why its tests fail. No result depends on them."""
 
-from bot.text.lazy_pattern import compile_lazily
+import re
 
 MAX_LINES = 30
 MAX_LINES_PER_TEST = 4
 MAX_LINE_CHARACTERS = 200
 
-_TEST_HEADING = compile_lazily(
+_TEST_HEADING = re.compile(
     r"_+ \S.* _+$"  # pytest
     r"|(?:FAIL|ERROR): \w"  # unittest
     r"|--- FAIL: |---- .* stdout ----"  # Go, cargo
     r"|(?:●|✖|FAIL|not ok \d+|\d+\)|\[-\]) "  # Jest, Node, Vitest, Mocha, Pester
 )
-_ERROR = compile_lazily(
+_ERROR = re.compile(
     r"E {2,}\S"  # pytest
     r"|\[?[\w.]*(?:Error|Exception)\b(?: \[\w+\])?(?::|$)"
     r"|(?:Expected|Received|expected|actual|error|left|right)[: ]|assertion .*failed|thread '.* panicked"
