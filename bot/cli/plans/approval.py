@@ -19,12 +19,12 @@ from bot.features.drafts.commands import Approve
 from bot.features.drafts.needs import list_candidate_drafts
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
-from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest
+from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest, Problem
 from bot.features.preflight.texts import describe_finding, describe_settings, join_repeated_findings
 from bot.features.runs.arguments import Together
 from bot.features.runs.operations import TOGETHER
 from bot.features.runs.service.requesting import preselect_together
-from bot.features.split.comment import parse_proposal
+from bot.features.split.comment import WrittenIssue, parse_proposal
 from bot.features.split.earlier_work.proposed import describe_proposed_waits
 from bot.orchestrator.inputs import name_lookup
 from bot.record.draft import CrewFault, DraftPurpose
@@ -111,6 +111,9 @@ def run_preflight(environment: Mapping[str, str], request: PreflightRequest, ref
         preflight = client.check_work(request)
         _show_preflight(preflight)
         if request.test_bases:
+            ends_early = any(finding.problem is Problem.STEP_BETWEEN for finding in preflight.findings)
+            if ends_early and not click.confirm("Approve it with that step?", default=True, err=True):
+                raise UserMistake(refusal)
             confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal)
 
 
@@ -154,11 +157,16 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
             draft=candidates[0],
             plan=str(get_issue_ref(state, draft.item)),
             preselected=preselect_together(draft.item, audience.work),
-            issues=tuple(f"  {issue.repository}: {collapse_whitespace(issue.title)}" for issue in issues),
+            issues=tuple(map(_describe_issue, issues)),
             waits=describe_proposed_waits(text, draft.item, audience),
             fault=draft.fault,
             scripts=sorted({issue.script for issue in issues if issue.script}),
         )
+
+
+def _describe_issue(issue: WrittenIssue) -> str:
+    step_mark = f" ({issue.key}, a step for a person)" if issue.is_manual else ""
+    return f"  {issue.repository}: {collapse_whitespace(issue.title)}{step_mark}"
 
 
 def _show_preflight(preflight: Preflight) -> None:
