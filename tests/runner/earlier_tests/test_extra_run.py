@@ -307,5 +307,6 @@ async def test_verdict_shows_a_corrected_expectation_with_the_agents_reason(mach
         "not-checked",
         "Commit abc changes tests that already fail on the base branch",
     )
+    assert failed.words == "Failing before the change:"
     assert "test_tax" in failed.names[0]
     assert (changed.names, explained.quote) == (("test_shop.py",), "The tax has always been 2.")

@@ -159,7 +159,8 @@ def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
 def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterator[Remark]:
     say = TEXTS[language]
     if check.failed_tests:
-        yield Remark(str(say.failed_tests()), check.failed_tests)
+        label = say.failed_before() if check.outcome is EarlierTestsOutcome.FAILED_BEFORE else say.failed_tests()
+        yield Remark(str(label), check.failed_tests)
     if check.changed_files:
         yield Remark(str(say.changed_files()), check.changed_files)
     if check.before and check.after and check.before != check.after:
