@@ -99,7 +99,12 @@ def _read_comments(
             continue
         body = text.body or ""
         has_own_words = has_words_of_person(body, thread.item, state, counts_remarks=counts_remarks)
-        addressees = _list_addressees_without_request(text, thread.item, state, get_text)
+        addressees = [
+            addressee
+            for addressee in _list_addressees_without_request(text, thread.item, state, get_text)
+            # No agent could answer a remark on work that is not an agent's.
+            if thread.recipients or addressee != thread.item
+        ]
         comment = ThreadComment(
             id=get_comment_id(text),
             by=to_actor(text.user),
