@@ -279,6 +279,7 @@ NEEDS_NEW_PIN = {"head": "+a -b", "head linked": "+a +b"}
         ({}, {"targets": []}, "release", []),
         ({}, {"targets": [], "accepts_old_pins": True}, "head keeps core", []),
         ({}, {"can_move": False}, "fault", []),
+        ({}, {"source_failure": SimpleNamespace(label="link", output="a namesake")}, "fault", []),
         ({}, {"can_move": False, "accepts_old_pins": True}, "head keeps core", []),
         (NEEDS_NEW_PIN, {"targets": [], "accepts_old_pins": True}, "release", []),
         (NEEDS_NEW_PIN, {}, "built v1", ["v1"]),
@@ -313,6 +314,7 @@ async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
     monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
     monkeypatch.setattr(pin, "fetch_outdated_pins", returning([outdated] * scene.get("is_outdated", True)))
     monkeypatch.setattr(pin, "gather_for_goals", returning(None))
+    monkeypatch.setattr(pin, "check_library_sources", returning(scene.get("source_failure")))
     monkeypatch.setattr(pin, "find_stale_files", returning(()))
     monkeypatch.setattr(PinMover, "move_pins", move_pins)
     repository.configure(siblings=("acme/core",))
