@@ -23,7 +23,10 @@ _IN_COMMAND = re.compile(
 )
 _OTHER_SETTINGS = re.compile(r"(?i)(?:user|global)config\b|pnpmfile\b")
 _NODE_PROGRAM = re.compile(r"(?i)npm|yarn|\bbun\b")
-_INSTALL = re.compile(r"""(?m)\b(?:p?npm|yarn|bun)\b(?: -\S+)* (?:ci|i|install|add|up\w*)\b|\byarn["']?(?: -\S+)* ?$""")
+_INSTALL = re.compile(
+    r"""(?m)\b(?:p?npm|yarn|bun)\b(?: -\S+(?: [^-\s]\S*)??)* (?:ci|i|install|add|up\w*)\b"""
+    r"""|\byarn["']?(?: -\S+)* ?(?=$|[&;|])"""
+)
 _HIDDEN_INSTALL = re.compile(r"install|bootstrap|\b(?:make|just|ci|setup(?!-node)|deps)\b|\.sh\b|uses: \.")
 _STEP_WITH_REGISTRY = re.compile(r"""\bregistry-url["']?: ?(\$\{\{.*?\}\}|[^\s,}]+)|\b(?:set|echo)\b.{0,200}registry""")
 _LOCKED_ARCHIVE = re.compile(

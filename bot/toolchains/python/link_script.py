@@ -196,7 +196,14 @@ def add_indexes(offered: list[str], options: list[str]) -> list[str]:
         if address not in public and (name == "--index" or default in public):
             usable[address] = f"--index={index}"
     is_extension = len(usable) > len(added) and list(usable)[: len(added)] == added
-    return [*options, *usable.values()] if is_extension else options
+    if not is_extension:
+        return options
+    *earlier, last = usable.values()
+    has_chosen_default = any(option.startswith(("--default-index", "--index-url", "-i")) for option in options)
+    # A sibling that has turned the public index off must not get from there what its own index lacks.
+    if last.replace("--index", "--default-index", 1) in offered and not has_chosen_default:
+        last = last.replace("--index", "--default-index", 1)
+    return [*options, *earlier, last]
 
 
 def check_indexes(

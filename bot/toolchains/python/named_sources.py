@@ -27,7 +27,9 @@ _ABOUT_PACKAGES = re.compile(
 _OPTION = re.compile(
     r"""(?:^|(?<=[\s"']))(?:-i|--(?:index|extra-i[a-z-]*|pypi-url)\b(?!-)|(?P<unknown>-f|--config-file\b))"""
 )
-_INDEX_OF_A_RUN = re.compile(r"\buv run(?: --\S+(?: [^-\s]\S*)?)*? (--index[ =]\S*(?:://|\$)\S*)")
+_INDEX_OF_A_RUN = re.compile(r"\buv run(?: --?\w\S*(?: [^-\s]\S*)?)*? ((?:--index|-i)[ =]\S*(?:://|\$)\S*)")
+_INDEX_IN_A_VALUE = re.compile(r"""(?:^|[\s"'=])-i[\s"',]+\w+://\S+/\+?simple\b""")
+_OPTION_ON_ITS_OWN_LINE = re.compile(r"""(["']-i["'],)\n""")
 _INDEX_LIST = re.compile(r"index-urls?\s*=\s*\[[^\]]*\]")
 _PASSED_VARIABLES = re.compile(r"(?m)^ ?pass_?env ?=(?: ?\[[^\]]*\]|.*(?:\n [^=\n]*$)*)")
 _TOX_REQUIREMENTS = re.compile(r"(?m)^deps ?=.*(?:\n .*)*")
@@ -44,12 +46,14 @@ _LOCATION = re.compile(
 )
 _VCS_ADDRESS = re.compile(r"""\b(?:git|hg|svn|bzr)\+\w+[:@][^\s"']+""")
 _ARGUMENT = re.compile(r"""([\s"'](?:(?:-f|--find-links)["', =]*)?([^\s"',]+))""")
+_INSTALLS_SOURCE_TREE = re.compile(r"""[\s"'](?:-[er]|--editable|--requirement|\.(?:\[.*\])?)(?:[\s"'=]|$)|\bsync\b""")
 _OWN_BUILD = re.compile(r"(?:\./)?(?:(?:[\w${}()-]+/)*(?:dist|wheelhouse)(?:/.*)?|\*[^/]*)")
 _WHEEL_NAME = r"([\w.]+)-[^/\\]*\.whl\b"
 _ARCHIVE_SUFFIXES = (".whl", ".zip", ".tgz", ".tar.gz")
 _REQUIREMENTS_PATH = re.compile(r"(?i)(?:requirement|reqs|constraint|dependencies|deps).*\.(?:txt|in)$|\.pip$")
 _REQUIREMENT_LINE = re.compile(
-    rf"""(?m)^[ ]?(?:-[rcefi][ ]\S+$ | -[if]\w+:// | --(?:(?:extra-)?index-url|find-links|no-index|editable)\b
+    rf"""(?m)^[ ]?(?:-[rcefi][ ]\S+$ | -[if]\w+:// | --[a-z].*\w://
+    | --(?:(?:extra-)?index-url|find-links|no-index|editable)\b
     | {NAME_PATTERN}(?:\[.*\])?[ ]?(?:[=~><]=[ ]?\d|@[ ]?[a-z+]+:/) | \S+\.whl$ | git\+\w+://)""",
     re.VERBOSE,
 )
@@ -88,7 +92,7 @@ def list_named_sources(stand_in: StandIn, known: Collection[str]) -> list[Source
 def _simplify_text(text: str, repository: str) -> str:
     """Return ``text`` with each setting on one line, and with each expression of a workflow as one word."""
     lines = (line for line in iter_lines(text) if not line.startswith((" - name: ", "- name: ")))
-    text = _PASSED_VARIABLES.sub("", "\n".join(lines))
+    text = _OPTION_ON_ITS_OWN_LINE.sub(r"\1", _PASSED_VARIABLES.sub("", "\n".join(lines)))
     text = re.sub(r"\$\{\{.*?\}\}", "$VALUE", re.sub(r"\$\{\{ ?github\.repository ?\}\}", repository, text))
     return _INDEX_LIST.sub(lambda found: " ".join(found[0].split()), text)
 
@@ -119,7 +123,9 @@ def _drop_own_builds(line: str, paths: Collection[str]) -> str:
     for command in list_installs(line):
         rest = command
         for argument, location in _ARGUMENT.findall(command):
-            if _is_own_build(location.replace("\\", "/"), paths):
+            # Beside the library's source tree, such a folder can only have its dependencies.
+            is_for_dependencies = argument[1:].startswith("-") and _INSTALLS_SOURCE_TREE.search(command)
+            if not is_for_dependencies and _is_own_build(location.replace("\\", "/"), paths):
                 rest = rest.replace("--no-index", "")
                 # A wheel with a name may be that of another package.
                 if not re.search(_WHEEL_NAME, location):
@@ -143,7 +149,7 @@ def _iter_indexes(path: str, line: str, *, lists_requirements: bool, is_for_tox:
         return
     # Scripts have the options and settings of other programs too.
     has_address = re.search(r"""(?:^|\s)(?:-[if]|--[\w-]+)[ ="']*\w+://""", line) is not None
-    is_for_pip = lists_requirements or is_for_tox or (is_option and has_address)
+    is_for_pip = lists_requirements or is_for_tox or (is_option and has_address) or _INDEX_IN_A_VALUE.search(line)
     commands = [line] if is_for_pip else [*list_installs(line), *_INDEX_OF_A_RUN.findall(line)]
     has_settings = is_for_pip or _TOOL_FILE.fullmatch(posixpath.basename(path)) or _ABOUT_PACKAGES.search(line)
     settings = [*_SETTING.finditer(line)] if has_settings else []
