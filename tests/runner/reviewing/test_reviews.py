@@ -344,7 +344,7 @@ async def test_work_that_has_resolved_a_conflict_keeps_the_branch_during_its_rev
         assert (work.read_published_files(), work.count_runs()) == ({"table.txt": "real"}, (3, 3))
 
 
-async def test_reviewer_gets_the_authors_choices_and_no_output_of_what_fails_on_the_base(tmp_path):
+async def test_reviewer_gets_the_authors_decisions_and_no_output_of_what_fails_on_the_base(tmp_path):
     async with open_machine(tmp_path, shop("api")) as machine:
         work = ReviewedWork(machine)
         work.lab.open("api", "Add a table")
@@ -356,5 +356,6 @@ async def test_reviewer_gets_the_authors_choices_and_no_output_of_what_fails_on_
         await work.publish()
 
         (prompt,) = work.list_prompts("reviewer")
-        assert "> DECISION: oak, since it lasts\n> CHANGED TESTS: a table has four legs\n" in prompt
+        assert "> DECISION: oak, since it lasts\n" in prompt
         assert [words in prompt for words in ("stable legs", "old lint", "Trust me")] == [True, False, False]
+        assert "four legs" not in prompt

@@ -22,11 +22,11 @@ from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.commit_tests import CommitTester, run_set_up
 from bot.system.files import remove_tree
-from bot.text.agent_reports import CHANGED_TESTS_PREFIX, DECISION_PREFIX, read_agent_report
+from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.vocabulary import Language
 
-MAX_CHOICE_CHARS = 1_000
+MAX_DECISION_CHARS = 1_000
 
 
 def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
@@ -100,23 +100,19 @@ class ReviewJob:
                 uncovered_folders=self.passed.uncovered_folders,
             ),
             passing_output="\n".join(run.output for run in self.passed.judgement.run.commands if run.has_passed),
-            choices=[*map(set_up_job.secrets.mask, self._list_choices())],
+            decisions=[set_up_job.secrets.mask(decision)[:MAX_DECISION_CHARS] for decision in self._list_decisions()],
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,
             answer_file=name_answer_file(),
             language=Language(self.job.language),
         )
 
-    def _list_choices(self) -> list[str]:
-        """List what the author has decided for this issue, also before a repair, and why it has changed tests."""
-        summary = self.parts.get_agent_summary(self.job)
+    def _list_decisions(self) -> list[str]:
+        """List what the author has decided for this issue, also before a repair."""
         own_work = self.context.get("own_work", ()) if self.job.turn else ()
         reports = [read_agent_report(entry.get("text") or "") for entry in own_work]
-        reports.append(summary.read_report(self.job.turn))
-        choices = [f"{DECISION_PREFIX} {decision}" for report in reports for decision in report.decisions]
-        if reason := summary.read_reason_for_changed_tests(self.job.turn):
-            choices.append(f"{CHANGED_TESTS_PREFIX} {reason}")
-        return [choice[:MAX_CHOICE_CHARS] for choice in dict.fromkeys(choices)][-MAX_PROOF_ROWS:]
+        reports.append(self.parts.get_agent_summary(self.job).read_report(self.job.turn))
+        return [*dict.fromkeys(decision for report in reports for decision in report.decisions)][-MAX_PROOF_ROWS:]
 
 
 def _write_diff(path: Path, diff: str) -> None:

@@ -1,4 +1,4 @@
-"""Renders the prompt of a reviewer. Of the author's summary it has only the choices, and others' lines are quoted."""
+"""Renders the prompt of a reviewer. Of the author's summary it has only the decisions, which are quoted."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -15,6 +15,7 @@ from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner.prompts.task import format_block_quote, render_vouched_context
 from bot.runner.testing.wording import take_last_lines
+from bot.text.agent_reports import DECISION_PREFIX
 from bot.text.criteria import is_shared_criterion
 from bot.vocabulary import Language
 
@@ -123,8 +124,8 @@ _EARLIER_REVIEW_SECTION = """\
 It had the complaints below, and the author has had a round to answer. Review all of the work as it is now, and repeat
 a complaint only if you find that it holds.
 """
-_CHOICES_SECTION = """\
-## The author's choices
+_DECISIONS_SECTION = """\
+## The author's decisions
 
 The author says that it has chosen this where the issue left room. These are claims to check, and no evidence.
 """
@@ -152,8 +153,8 @@ class ReviewMaterial:
     proof: CommitProof | None = None
     passing_output: str = ""
     """What the commands wrote that pass. The others fail on the base too, so their output says nothing of the work."""
-    choices: Sequence[str] = ()
-    """The author's decisions, and its reason for changing tests."""
+    decisions: Sequence[str] = ()
+    """What the author has chosen where the issue left room."""
     siblings: Sequence[SiblingNote] = ()
     is_set_up: bool = True
     reset_files: Sequence[str] = ()
@@ -255,9 +256,9 @@ def _render_change_sections(material: ReviewMaterial) -> Iterator[str]:
     if material.reset_files:
         yield _RESET_FILES_SECTION
         yield format_block_quote("\n".join(material.reset_files))
-    if material.choices:
-        yield _CHOICES_SECTION
-        yield format_block_quote("\n".join(material.choices))
+    if material.decisions:
+        yield _DECISIONS_SECTION
+        yield format_block_quote("\n".join(f"{DECISION_PREFIX} {decision}" for decision in material.decisions))
     if review := material.first_review:
         yield _EARLIER_REVIEW_SECTION
         yield from map(format_block_quote, list_complaints(review))
