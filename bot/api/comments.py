@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
-from bot.api.remarks import ThreadReader, has_words_for_thread, strip_remarks_for_others
+from bot.api.remarks import ThreadReader, has_words_for_thread, list_remarks, strip_remarks_for_others
 from bot.commands.parser import parse_commands
 from bot.errors import Outage
 from bot.frozen import dataclass, replace
@@ -71,7 +71,12 @@ class CommentThread:
 
 def is_worth_reading(comment: AnyComment, thread: IssueId, state: State, reader: ThreadReader | None = None) -> bool:
     """Tell whether the agents of ``thread`` should read a text: not what ecos wrote, nor a mere command."""
-    return not is_by_ecos(comment, state) and has_words_for_thread(comment.body or "", thread, state, reader)
+    if is_by_ecos(comment, state):
+        return False
+    text = comment.body or ""
+    # Only a single command is left out of a thread, and the remarks that requests deliver.
+    has_several_lines = "\n" in text.strip() and not list_remarks(text, thread, state)
+    return has_several_lines or has_words_for_thread(text, thread, state, reader)
 
 
 def is_by_ecos(comment: AnyComment, state: State) -> bool:

@@ -9,6 +9,7 @@ from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.comments import ListedComment, fetch_thread
+from bot.api.remarks import has_words_for_thread
 from bot.api.result_truncation import truncate_result
 from bot.features.claims.facts import NOTES
 from bot.features.claims.full_texts import read_full_text
@@ -151,6 +152,9 @@ class _ContextCollector:
         comments: list[ListedComment] = []
         for plan in plans:
             comments += await self._fetch_comments(plan, "plan_comments")
+        # Commands decide nothing for the plan's issues.
+        state = self.caller.state
+        comments = [row for row in comments if has_words_for_thread(row.body, row.item, state, row.reader)]
         texts = await asyncio.gather(*(comment.read_maintainer_text(self.caller) for comment in comments))
         entries = list[tools.PlanComment]()
         for comment, text in zip(comments, texts, strict=True):
