@@ -240,8 +240,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
     if signal.rule is AwarenessRuleId.DROPPED:
-        unlinks = list_unlink_commands([signal.item], audience.work, audience.render_short_name)
-        values["unlinks"] = unlinks[:MAX_NAMED_ITEMS]
+        values["unlinks"] = list_unlink_commands([signal.item], audience.work, audience.render_short_name)
     if signal.rule is AwarenessRuleId.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
         values["label"] = label if lacks_required_label(signal.item, audience.state) else ""
