@@ -23,6 +23,7 @@ from tests.promises.releases_harness import RELEASED, unpack_release
 pytestmark = pytest.mark.anyio
 
 MEMBERS = "abc"
+FIRST_VERSION_WITH_JOBS = 11
 
 
 class Group:
@@ -102,7 +103,8 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
             await group.command(name, *commands[name])
             # A member of the release leads until all are upgraded, so nothing books a job in a way that it cannot read.
             refusal = await group.find_refusal_of_jobs(name)
-            assert "try again" in refusal if upgraded < len(MEMBERS) else not refusal
+            leader_lacks_jobs = upgraded < len(MEMBERS) and version < FIRST_VERSION_WITH_JOBS
+            assert "try again" in refusal if leader_lacks_jobs else not refusal
 
     for _, reply in commands.values():
         assert sum(reply in text for text in life.comments()) == 1
