@@ -8,7 +8,7 @@ from bot.features.claims.facts import NOTES
 from bot.features.claims.tools.arguments import EarlierWorkEntry
 from bot.features.claims.tools.finished_blockers import find_pull_of_item, is_finished_or_joined
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
-from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
+from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, ItemState, RepoId
 
@@ -49,8 +49,7 @@ async def list_earlier_work(
 def list_own_work(caller: Caller, issues: Sequence[IssueId], *, max_chars: int) -> list[EarlierWorkEntry]:
     """Return the summaries of ``issues`` in the open pull request of the first one, and then those of its repairs."""
     deliveries = RUNNER_DELIVERIES.of(caller.state).get(issues[0])
-    snapshot = caller.state.items.get(deliveries[-1].pull) if deliveries else None
-    if not deliveries or snapshot is None or snapshot.state is not ItemState.OPEN:
+    if not deliveries or not has_state(deliveries[-1].pull, ItemState.OPEN, caller.state):
         return []
     pull = deliveries[-1].pull
     entries = [entry for issue in sorted(issues) for entry in _describe_last_summary(caller, issue, pull)]
