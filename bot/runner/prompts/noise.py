@@ -1,4 +1,4 @@
-"""Removes from the texts of a prompt what tells an agent nothing: ecos's footers, and all that is repeated."""
+"""Removes from a prompt what tells an agent nothing: ecos's footers, and repeated titles, criteria and passages."""
 
 import re
 from dataclasses import dataclass, field

@@ -152,7 +152,7 @@ class ReviewMaterial:
     """The command that runs the tests."""
     proof: CommitProof | None = None
     passing_output: str = ""
-    """What the commands wrote that pass. The others fail on the base too, so their output says nothing of the work."""
+    """The output of the passing commands. The others fail on the base too, so theirs says nothing of the work."""
     decisions: Sequence[str] = ()
     """What the author has chosen where the issue left room."""
     siblings: Sequence[SiblingNote] = ()
