@@ -137,9 +137,12 @@ def list_for_node(texts, **options):
         (WORKFLOW, "- run: pip install --no-index -f dist -f wheels lib", UNKNOWN),
         (WORKFLOW, "- run: pip install ../base/dist/*.whl", UNKNOWN),
         (WORKFLOW, "- run: pip install wheelhouse/base-1.0-py3-none-any.whl", BASE),
-        (WORKFLOW, "- run: pip install git+https://git.example.test/psf/black", {("black", "")}),
-        (WORKFLOW, "- run: pip install git+https://${{ secrets.A }}@git.example.test/a/base.git@${REF}", BASE),
-        (WORKFLOW, "- run: pip install git+https://git.example.test/a/py-base", BASE | {("py-base", "")}),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/psf/black", UNKNOWN),
+        (WORKFLOW, "- run: pip install git+https://${{ secrets.A }}@git.example.test/a/base.git@${REF}", UNKNOWN),
+        (WORKFLOW, f"- run: pip install {GIT}#egg=base", BASE),
+        (WORKFLOW, f"- run: pip install 'base @ {GIT}'", BASE),
+        (WORKFLOW, "- run: pip install git+https://git.example.test/a/linked", {("linked", "")}),
+        ("pyproject.toml", f'[tool.poetry.dependencies]\nbase = {{ git = "{GIT}" }}', BASE),
         (WORKFLOW, "- run: pip install git+https://git.example.test/a/${{ matrix.name }}", UNKNOWN),
         (WORKFLOW, '- run: uv run --with "git+https://git.example.test/acme/lib.git@${REF}" -- pytest', NONE),
         (WORKFLOW, "- run: pip install git+https://git.example.test/${{ github.repository }}@main", NONE),
@@ -205,6 +208,21 @@ def test_default_index_of_a_python_library_comes_last(files):
 
 def test_python_library_names_the_package_of_its_own_folder():
     assert list_for_python({"requirements.txt": "-e x/y", "x/y/pyproject.toml": '[project]\nname = "base"'}) == BASE
+
+
+@pytest.mark.parametrize(
+    ("address", "sources"),
+    [
+        ("git+https://git.example.test/Acme/lib.git@main", NONE),
+        ("git+ssh://git@git.example.test/acme/lib#subdirectory=x/y", BASE),
+        ("git+https://git.example.test/acme/lib@${REF}#subdirectory=${FOLDER}", UNKNOWN),
+        ("git+https://git.example.test/other/lib", UNKNOWN),
+    ],
+)
+def test_address_of_the_librarys_own_repository_names_the_package_in_that_folder(address, sources):
+    files = {WORKFLOW: f"- run: pip install {address}", "x/y/pyproject.toml": '[project]\nname = "base"'}
+
+    assert describe(python_sources.list_named_sources(build_stand_in(files), ())) == sources
 
 
 def test_library_names_a_source_above_its_package_but_not_beside_it():

@@ -57,6 +57,7 @@ LOST_SOURCES = {
     "include": {"requirements.txt": "-c settings/own.list\n", "settings/own.list": "-i {index}\n"},
     "archive": {"requirements.txt": "{archive}\n"},
     "unnamed-git": {"requirements.txt": "git+{git}\n"},
+    "git-in-a-script": {"install.sh": "pip install git+{git}\n"},
     "path": {"requirements.txt": "-e ./part\n"},
     "pip-conf": {"pip.conf": "[global]\nindex-url = {index}\n"},
     "tox": {"tox.ini": "[testenv]\nsetenv = PIP_INDEX_URL = {index}\n"},

@@ -3,7 +3,7 @@
 import json
 import posixpath
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 
 from bot.toolchains.python.pins import list_passed_requirements, select_manifests
 from bot.toolchains.python.requirements import NAME_PATTERN, normalize_folder, normalize_name, read_package_name
@@ -40,6 +40,7 @@ _HARMLESS_OPTION = re.compile(
 _NAME_WITH_ADDRESS = re.compile(
     rf"""(?<![\w./:${{-])({NAME_PATTERN})(?:\[[\w., -]*\])?[ \t]*@[ \t]*(?:[a-zA-Z][\w+]*:|[./{{$])[^\s"']*"""
 )
+_NAME_WITH_GIT_KEY = re.compile(rf"""(?<![\w.-])({NAME_PATTERN})"? ?= ?\{{ ?git ?= ?["']git\+[^\s"']*""")
 _LOCATION = re.compile(
     r"""(?:git|hg|svn|bzr)\+\w+[:@]\S+ | file:\S+ | \S+\.(?:whl|zip|tgz|tar\.\w+)(?:[#?]\S*)? | \.\.?[/\\]\S+""",
     re.VERBOSE,
@@ -166,8 +167,10 @@ def _iter_located_packages(
     stand_in: StandIn, path: str, line: str, known: Collection[str], *, lists_requirements: bool
 ) -> Iterator[str]:
     """Yield the packages that one line takes from an address or a path."""
-    yield from map(normalize_name, _NAME_WITH_ADDRESS.findall(line))
-    rest = _NAME_WITH_ADDRESS.sub("", line)
+    rest = line
+    for pattern in (_NAME_WITH_GIT_KEY, _NAME_WITH_ADDRESS):
+        yield from map(normalize_name, pattern.findall(rest))
+        rest = pattern.sub("", rest)
     if lists_requirements:
         word = re.sub(r"^\s*(?:-e|--editable)[ =]*", "", rest).partition(";")[0].strip()
         is_path = re.fullmatch(r"(?!https?:\S*[^/]$)[^\s-]\S*[/\\]\S*", word) or word != rest.partition(";")[0].strip()
@@ -177,13 +180,7 @@ def _iter_located_packages(
         words = re.split(r"""[\s"',()]+""", arguments)
         locations = [word for word in words if _LOCATION.fullmatch(word) and not word.endswith(".txt")]
         locations += _VCS_ADDRESS.findall(rest)
-    for location in locations:
-        package = _identify_package(stand_in, posixpath.dirname(path), location, known)
-        # Scripts also install tools and other versions from git, which say nothing of the library's other packages.
-        if package == ALL_PACKAGES and not lists_requirements and path != SET_UP and _VCS_ADDRESS.match(location):
-            yield from _guess_packages(stand_in, location)
-        else:
-            yield package
+    yield from (_identify_package(stand_in, posixpath.dirname(path), location, known) for location in locations)
 
 
 def _identify_package(stand_in: StandIn, folder: str, location: str, known: Collection[str]) -> str:
@@ -197,23 +194,20 @@ def _identify_package(stand_in: StandIn, folder: str, location: str, known: Coll
             return name
     if normalize_folder(path) == "":
         return stand_in.pin.package
-    guess = _read_repository_name(path)
-    return guess if guess in known else ALL_PACKAGES
+    return _identify_package_in_repository(stand_in, path, known)
 
 
-def _read_repository_name(address: str) -> str:
-    path = re.sub(r"://[^/]*", "", address)
-    return normalize_name(get_file_name(re.sub(r"(?:\.git\b|@[^:]*$|#|/$).*", "", path)))
-
-
-def _guess_packages(stand_in: StandIn, address: str) -> Sequence[str]:
-    """Return the names that the package in a repository may have, such as ``base`` and the required ``acme-base``."""
-    subfolder = re.search(r"subdirectory=([^&]*[^&/])", address)
-    name = normalize_name(get_file_name(subfolder[1])) if subfolder else _read_repository_name(address)
-    if not name:
-        return [ALL_PACKAGES]
-    required = (item.name for item in list_passed_requirements(stand_in.library.files, stand_in.pin.folder))
-    return [name, *(other for other in required if name in other or other in name)]
+def _identify_package_in_repository(stand_in: StandIn, address: str, known: Collection[str]) -> str:
+    """Return the name of the package at ``address`` if that is the library's own or named like a package ``known``."""
+    repository = re.sub(r"(?:\.git\b|@[^:]*$|#|/$).*", "", re.sub(r"://[^/]*", "", address))
+    if _VCS_ADDRESS.match(address) and repository.lower().endswith(f"/{stand_in.library.repository.lower()}"):
+        subfolder = re.search(r"[#&]subdirectory=([^&]*)", address)
+        folder = normalize_folder(subfolder[1]) if subfolder else ""
+        if folder == stand_in.pin.folder:
+            return stand_in.pin.package
+        return read_package_name(select_manifests(stand_in.library.files, folder)) or ALL_PACKAGES
+    name = normalize_name(get_file_name(repository))
+    return name if name in known else ALL_PACKAGES
 
 
 def _includes_unread_file(stand_in: StandIn, text: str, *, is_certain: bool) -> bool:

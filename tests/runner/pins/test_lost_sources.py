@@ -75,7 +75,7 @@ async def test_library_does_not_merge_if_its_follower_would_get_a_namesake(tmp_p
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("script", ["", "pip install git+https://git.example.test/acme/tool"], ids=["none", "tool"])
+@pytest.mark.parametrize("script", ["", "pip install tool@git+https://git.example.test/a/b"], ids=["none", "tool"])
 async def test_follower_fails_if_it_cannot_install_the_library_for_another_reason(tmp_path, script):
     async with open_pinned_plan(tmp_path, FollowerKit) as plan:
         plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
