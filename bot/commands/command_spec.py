@@ -9,6 +9,7 @@ from typing import Generic, TypeVar
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
+from bot.commands.french_names import FRENCH_NAMES
 from bot.commands.remarks import RemarkOpening
 from bot.frozen import dataclass
 from bot.text.templates import Markdown, MessageTemplates
@@ -77,6 +78,8 @@ class CommandSpec(Generic[AnyCommand]):
     """For a command whose words go on in the lines below it: returns its item and the words in its own line."""
     only_asks: Callable[[AnyCommand], bool] = lambda _: False
     """Returns whether this form of an acting command only answers. Such forms need only read rights."""
+    opens_gate: bool = False
+    """Whether the command opens a gate, approves or merges. A hint leads to it only from an obvious typo."""
     common: bool = False
     """Whether ``/ecos help`` shows the command outside the collapsed part of its reply."""
     aliases: tuple[str, ...] = ()
@@ -90,6 +93,11 @@ class CommandSpec(Generic[AnyCommand]):
     def name(self) -> str:
         """The name that people type: ``approve-text`` for ``ApproveText``, and ``status`` for ``StatusCommand``."""
         return _CAMEL_CASE_BOUNDARY.sub("-", self.value.__name__.removesuffix("Command")).lower()
+
+    @property
+    def french_names(self) -> tuple[str, ...]:
+        """The names that the command has in French, with their accents."""
+        return FRENCH_NAMES.get(self.name, ())
 
     @property
     def minimal_usage(self) -> str:

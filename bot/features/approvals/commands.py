@@ -76,6 +76,7 @@ def _render_approval_refused(message: ApprovalRefused, audience: Audience) -> st
 
 COMMAND_SPEC = CommandSpec(
     value=ApproveText,
+    opens_gate=True,
     group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,

@@ -43,6 +43,7 @@ class Unwaive(Command):
 COMMAND_SPECS = (
     CommandSpec(
         value=Waive,
+        opens_gate=True,
         group=CommandGroup.CHECKS,
         permission=WAIVE_PERMISSION,
         acting=True,

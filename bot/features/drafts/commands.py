@@ -336,6 +336,7 @@ COMMAND_SPECS = (
     SPLIT_SPEC,
     CommandSpec(
         value=Approve,
+        opens_gate=True,
         group=CommandGroup.DRAFTS,
         permission=Permission.WRITE,
         acting=True,

@@ -187,6 +187,7 @@ def _format_options(command: Merge) -> tuple[str, ...]:
 
 COMMAND_SPEC = CommandSpec(
     value=Merge,
+    opens_gate=True,
     group=CommandGroup.CHECKS,
     permission=Permission.WRITE,
     acting=True,

@@ -96,6 +96,7 @@ def _render_refusal(message: WorkflowApprovalRefused, audience: Audience) -> str
 
 COMMAND_SPEC = CommandSpec(
     value=ApproveWorkflows,
+    opens_gate=True,
     group=CommandGroup.WORK,
     permission=Permission.WRITE,
     acting=True,
