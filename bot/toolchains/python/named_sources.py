@@ -27,7 +27,16 @@ _ABOUT_PACKAGES = re.compile(
 _OPTION = re.compile(
     r"""(?:^|(?<=[\s"']))(?:-i|--(?:index|extra-i[a-z-]*|pypi-url)\b(?!-)|(?P<unknown>-f|--config-file\b))"""
 )
-_INDEX_OF_A_RUN = re.compile(r"\buv run(?: --?\w\S*(?: [^-\s]\S*)?)*? ((?:--index|-i)[ =]\S*(?:://|\$)\S*)")
+_UV_FLAG = r"""-[mnqsUv]+ | --(?:all-[\w-]+ | no-(?!extra|group|\S*-package)[\w-]+ | active | compile-bytecode | dev
+    | exact | frozen | isolated | locked | managed-python | module | offline | only-dev | quiet | refresh | reinstall
+    | (?:gui-)?script | upgrade | verbose)"""
+"""Matches uv's options without a value. Any other is taken to have one, so that no option after it is missed."""
+_OPTIONS_OF_A_RUN = re.compile(
+    rf"""\buv (?:[ ]-\S+(?:[ ][^-\s]\S*)?)*? [ ]run
+    ((?: [ ](?:{_UV_FLAG})(?!\S) | [ ]--?\w[\w-]*(?:(?:=|[ ](?!-))(?:"[^"]*"|'[^']*'|\S)+)? )*)""",
+    re.VERBOSE,
+)
+"""Finds the options of ``uv run`` itself, which end where its command begins."""
 _INDEX_IN_A_VALUE = re.compile(r"""(?:^|[\s"'=])-i[\s"',]+\w+://\S+/\+?simple\b""")
 _OPTION_ON_ITS_OWN_LINE = re.compile(r"""(["']-i["'],)\n""")
 _INDEX_LIST = re.compile(r"index-urls?\s*=\s*\[[^\]]*\]")
@@ -151,7 +160,7 @@ def _iter_indexes(path: str, line: str, *, lists_requirements: bool, is_for_tox:
     # Scripts have the options and settings of other programs too.
     has_address = re.search(r"""(?:^|\s)(?:-[if]|--[\w-]+)[ ="']*\w+://""", line) is not None
     is_for_pip = lists_requirements or is_for_tox or (is_option and has_address) or _INDEX_IN_A_VALUE.search(line)
-    commands = [line] if is_for_pip else [*list_installs(line), *_INDEX_OF_A_RUN.findall(line)]
+    commands = [line] if is_for_pip else [*list_installs(line), *_OPTIONS_OF_A_RUN.findall(line)]
     has_settings = is_for_pip or _TOOL_FILE.fullmatch(posixpath.basename(path)) or _ABOUT_PACKAGES.search(line)
     settings = [*_SETTING.finditer(line)] if has_settings else []
     for setting in (*settings, *(option for command in commands for option in _OPTION.finditer(command))):
