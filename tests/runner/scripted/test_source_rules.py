@@ -1,0 +1,118 @@
+"""A project's own installer does not run after the check of its libraries' sources has failed."""
+
+from contextlib import nullcontext
+from dataclasses import replace
+from types import SimpleNamespace
+from unittest.mock import AsyncMock
+
+import pytest
+
+from bot.features.runs.arguments import SiblingRepository
+from bot.features.runs.merge_test_arguments import UserTestJob
+from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.jobs.head_merger import HeadMerger
+from bot.runner.jobs.kinds import user_test
+from bot.runner.libraries.builds import BuildFailed
+from bot.runner.libraries.siblings import SiblingFetcher
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.pins import combination, source_check
+from bot.runner.pins.combination import CombinationBuilder
+from bot.runner.pins.moving import PinCommandFailed
+from bot.runner.testing.commit_tests import CommitTester
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.sources import NAMESAKE_WARNING
+from bot.toolchains.toolchain import Link, ProjectFiles
+from tests.runner.scripted.repository import HEAD, REMOTE, returning
+
+pytestmark = pytest.mark.anyio
+REFUSAL = SetUpFailure(ProjectCommand(("link",)), "link", "it failed", NAMESAKE_WARNING, is_link=True)
+OTHER_FAILURE = replace(REFUSAL, output="No solution")
+NO_SIBLINGS = Surroundings(files=ProjectFiles(), siblings=(), stand_ins=(), dependencies=None)
+
+
+@pytest.fixture
+def tester(repository):
+    repository.add_library()
+    files = repository.parts.folder.get_issue_files("acme/api#2")
+    return CommitTester(repository.parts, files, files.log)
+
+
+@pytest.mark.parametrize(
+    ("may_lose_sources", "outcome", "failure"),
+    [(True, REFUSAL, REFUSAL), (True, BuildFailed(REFUSAL), REFUSAL), (True, None, None), (False, REFUSAL, None)],
+    ids=["link", "build", "nothing-new", "no-source"],
+)
+async def test_check_fails_if_a_link_with_only_the_sources_of_the_pins_does(
+    tester, repository, monkeypatch, *, may_lose_sources, outcome, failure
+):
+    set_up = AsyncMock(side_effect=[outcome])
+    monkeypatch.setattr(source_check, "plan_link", lambda *_: Link(may_lose_sources=may_lose_sources))
+    monkeypatch.setattr(source_check, "run_set_up", set_up)
+    monkeypatch.setattr(CommitTester, "check_out", lambda *_: nullcontext((None, None)))
+    pinned = [SimpleNamespace(sibling=repository.siblings[0])]
+
+    assert await source_check.check_library_sources(tester, HEAD, NO_SIBLINGS, pinned) == failure
+
+    linked = [(call.args[1].stand_ins, call.args[1].links_like_pins) for call in set_up.call_args_list]
+    assert linked == ([(pinned, True)] if may_lose_sources else [])
+
+
+@pytest.mark.parametrize(
+    ("keeps_unreleased", "lacks_release", "is_refused"), [(False, True, True), (True, False, True), (True, True, False)]
+)
+async def test_trial_moves_no_pin_that_would_lose_a_source(
+    tester, monkeypatch, *, keeps_unreleased, lacks_release, is_refused
+):
+    async def refuse_each_library(tester, target, surroundings, pinned):
+        return REFUSAL if pinned else None
+
+    move_pins = AsyncMock()
+    monkeypatch.setattr(combination, "check_library_sources", refuse_each_library)
+    monkeypatch.setattr(combination, "_lacks_release", returning(lacks_release))
+    monkeypatch.setattr(CombinationBuilder, "_choose_goal", returning(None))
+    monkeypatch.setattr(CombinationBuilder, "_move_pins", move_pins)
+    surroundings = replace(NO_SIBLINGS, stand_ins=[SimpleNamespace(sibling=SimpleNamespace(remote=REMOTE))])
+
+    with pytest.raises(PinCommandFailed) if is_refused else nullcontext():
+        await CombinationBuilder(tester, HEAD, surroundings, keeps_unreleased).build("")
+
+    assert move_pins.called != is_refused
+
+
+@pytest.mark.parametrize(
+    ("failure", "outcome", "blames_source"),
+    [(REFUSAL, "failed", True), (OTHER_FAILURE, "failed", False), (None, "passed", False)],
+    ids=["namesake", "other", "none"],
+)
+async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
+    tester, repository, monkeypatch, *, failure, outcome, blames_source
+):
+    installed = []
+
+    async def run_in_checkout(_, target, *arguments, **options):
+        installed.append(target.name)
+        return await repository.run_in_checkout(target, *arguments, **options)
+
+    user = replace(repository.siblings[0], repository="acme/api", remote=REMOTE, commit="head")
+    surroundings = await repository.gather_surroundings(None, "", None, "", ())
+    monkeypatch.setattr(CommitTester, "_run", run_in_checkout)
+    monkeypatch.setattr(SiblingFetcher, "fetch_copy", returning(user))
+    monkeypatch.setattr(HeadMerger, "add_unmerged_work", returning(user))
+    monkeypatch.setattr(user_test, "gather_surroundings", returning(surroundings))
+    monkeypatch.setattr(user_test, "_surround_with_libraries", returning(surroundings))
+    monkeypatch.setattr(user_test, "check_library_sources", returning(failure))
+    job = UserTestJob(
+        pull_request="acme/core#2",
+        repository="acme/core",
+        number=2,
+        profile="coder",
+        user=SiblingRepository("acme/api", 1),
+        libraries=(SiblingRepository("acme/core", 2),),
+        heads=(),
+        has_unmoved_pins=False,
+    )
+
+    report = await user_test._test_user(job, tester)
+
+    assert (report.outcome, "user" in installed) == (outcome, failure is None)
+    assert any("a source that the library names" in name for name in report.new_failures) == blames_source
