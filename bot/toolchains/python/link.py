@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from bot.frozen import dataclass
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.link_sources import list_index_options, list_new_build_requirements, plan_sources
+from bot.toolchains.python.link_sources import SourcePlan, list_index_options, list_new_build_requirements, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.sources import ALL_PACKAGES, may_lose_any
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
@@ -39,57 +39,28 @@ def plan_python_link(
 
     ``requirements`` are those of the project, and ``locked`` has the name and version of each exact pin.
     """
-    from importlib import resources  # noqa: PLC0415 it takes long to import
-
     pins = {(name, version) for name, version in locked if parse_version(version)}
-    versions = dict(sorted(pins))
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
-    names = [name for name, _ in pins if name not in linked]
     sources = plan_sources(request, requirements, uses_uv=environment.uses_uv)
-    installs = _choose_project_installs([*install_commands])
-    from_indexes = {*versions, *(item.name for item in requirements)}
-    from_indexes -= {item.name for item in requirements if item.address}
-    origins = {
-        stand_in.pin.package: {
-            **_describe_origin(stand_in, versions),
-            "sources": [asdict(source) for source in sources.named[stand_in.pin.package]],
-            "index_options": _list_build_indexes(request, stand_in) if environment.uses_uv else [],
-            "new_build_requirements": list_new_build_requirements(
-                request, stand_in, from_indexes, uses_uv=environment.uses_uv
-            ),
-        }
-        for stand_in in request.stand_ins
-    }
     of_others = [source for named in sources.named.values() for source in named if source.packages not in linked]
     only_checks_indexes = request.is_like_pins and all(source.packages == ALL_PACKAGES for source in of_others)
-    adds_indexes = environment.uses_uv and not request.is_like_pins
+    installs = _choose_project_installs([*install_commands])
+    origins = _describe_origins(request, sources, requirements, dict(sorted(pins)), uses_uv=environment.uses_uv)
     # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
     plan = {
         "uses_uv": environment.uses_uv,
         "is_in_tree": environment.is_in_tree,
-        "siblings": [
-            {
-                **origins[stand_in.pin.package],
-                "extras": _list_extras(stand_in, requirements),
-                "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
-            }
-            for stand_in in request.stand_ins
-        ],
-        "locked": [f"{name}=={versions[name]}" for name in versions if names.count(name) == 1],
+        "siblings": [_describe_sibling(stand_in, origins, sources, requirements) for stand_in in request.stand_ins],
+        "locked": _list_locked_requirements(pins, linked),
         "install_commands": installs,
-        "sourced": sorted(sources.sourced),
-        "index_options": list_index_options(request.files, request.stand_ins) if adds_indexes else [],
-        "source_options": sources.options,
-        "source_constraints": sources.constraints,
-        "held": sorted(sources.held),
+        **_describe_sources(request, sources, uses_uv=environment.uses_uv),
         "only_checks_indexes": only_checks_indexes,
     }
-    script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
     # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
     import_path = {"PYTHONPATH": str(request.tree / _FOLDER / "packages")}
-    builds = {package: _plan_build(script, origin, environment, installs) for package, origin in origins.items()}
+    builds = {package: _plan_build(origin, environment, installs) for package, origin in origins.items()}
     return Link(
-        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
+        files=_build_script_files(plan),
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
         builds={} if only_checks_indexes else builds,
@@ -97,7 +68,69 @@ def plan_python_link(
     )
 
 
-def _describe_origin(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
+def _describe_origins(
+    request: LinkRequest,
+    sources: SourcePlan,
+    requirements: Collection[Requirement],
+    versions: Mapping[str, str],
+    *,
+    uses_uv: bool,
+) -> dict[str, Mapping[str, object]]:
+    """Return the fields of the script's ``Origin`` for each stand-in, by its package."""
+    from_indexes = {*versions, *(item.name for item in requirements)}
+    from_indexes -= {item.name for item in requirements if item.address}
+    return {
+        stand_in.pin.package: {
+            **_describe_location(stand_in, versions),
+            "sources": [asdict(source) for source in sources.named[stand_in.pin.package]],
+            "index_options": _list_build_indexes(request, stand_in) if uses_uv else [],
+            "new_build_requirements": list_new_build_requirements(request, stand_in, from_indexes, uses_uv=uses_uv),
+        }
+        for stand_in in request.stand_ins
+    }
+
+
+def _describe_sibling(
+    stand_in: StandIn,
+    origins: Mapping[str, Mapping[str, object]],
+    sources: SourcePlan,
+    requirements: Iterable[Requirement],
+) -> dict[str, object]:
+    """Return the fields of the script's ``Sibling``."""
+    return {
+        **origins[stand_in.pin.package],
+        "extras": _list_extras(stand_in, requirements),
+        "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
+    }
+
+
+def _describe_sources(request: LinkRequest, sources: SourcePlan, *, uses_uv: bool) -> dict[str, list[str]]:
+    """Return those fields of the script's ``LinkPlan`` that say where the installer may get packages."""
+    adds_indexes = uses_uv and not request.is_like_pins
+    return {
+        "sourced": sorted(sources.sourced),
+        "index_options": list_index_options(request.files, request.stand_ins) if adds_indexes else [],
+        "source_options": sources.options,
+        "source_constraints": sources.constraints,
+        "held": sorted(sources.held),
+    }
+
+
+def _list_locked_requirements(pins: Collection[tuple[str, str]], linked: Collection[str]) -> list[str]:
+    """List an exact requirement for each package that has only one version among ``pins``, and is not ``linked``."""
+    names = [name for name, _ in pins if name not in linked]
+    return [f"{name}=={version}" for name, version in sorted(pins) if names.count(name) == 1]
+
+
+def _build_script_files(plan: Mapping[str, object]) -> dict[str, str]:
+    """Return the copy of the script and the ``plan`` that it reads, by their paths from the working tree."""
+    from importlib import resources  # noqa: PLC0415 it takes long to import
+
+    script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
+    return {f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)}
+
+
+def _describe_location(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
     """Return those fields of the script's ``Origin`` that say where the sibling and its wheel are."""
     pin = stand_in.pin
     has_version = pin.kind is PinKind.RELEASE and parse_version(pin.current)
@@ -115,9 +148,7 @@ def _list_build_indexes(request: LinkRequest, stand_in: StandIn) -> list[str]:
     return [] if is_built_by_project else list_index_options(request.files, [stand_in])
 
 
-def _plan_build(
-    script: str, origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]
-) -> Build:
+def _plan_build(origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]) -> Build:
     python = environment.python
     if python[:2] == ("uv", "run") and "--no-project" not in python:
         # This makes the environment that `uv sync` would make, and installs nothing.
@@ -126,7 +157,7 @@ def _plan_build(
         python = ("uv", "run", "--no-sync", *chosen[-1:], "python")
     plan = {"origin": origin, "uses_uv": environment.uses_uv, "install_commands": installs}
     return Build(
-        files={f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)},
+        files=_build_script_files(plan),
         command=(*python, f"{_FOLDER}/link.py", "build", str(origin["folder"])),
     )
 
