@@ -5,7 +5,8 @@ only lists the slots that the command has.
 """
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+import unicodedata
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from difflib import get_close_matches
@@ -70,6 +71,8 @@ MAX_RELATION_WORDS = 5
 """The maximum number of words in the name of a relation, as in ``is based on top of``."""
 MAX_COMMAND_NAME_WORDS = 3
 """The maximum number of words in the name of a command, as in ``assign to me``."""
+_KELVIN_SIGN = "\u212a"
+"""A lookalike that becomes a plain ``k`` in lower case."""
 _LEADING_IS_PATTERN = compile_lazily(r"^(?:is|est) ")
 
 _MAX_LENGTH_FOR_SUGGESTION = 40
@@ -119,20 +122,21 @@ class CommandSyntaxError(Exception):
         self.mistake = mistake
 
 
-def suggest_similar_word(word: str, candidates: Iterable[str]) -> str | None:
+def suggest_similar_word(word: str, candidates: Iterable[str], *, min_similarity: float = 0.6) -> str | None:
     """Return the candidate that was perhaps meant by ``word``, or None if none is similar enough."""
-    matches = (
-        get_close_matches(word.lower(), sorted(candidates), n=1) if len(word) <= _MAX_LENGTH_FOR_SUGGESTION else []
-    )
+    if len(word) > _MAX_LENGTH_FOR_SUGGESTION:
+        return None
+    matches = get_close_matches(word.lower(), sorted(candidates), n=1, cutoff=min_similarity)
     return matches[0] if matches else None
 
 
-def match_command_name(words: Sequence[CommandWord], names: Mapping[str, str]) -> tuple[str, int] | None:
-    """Return the command that ``words`` begin with and the number of words in its name, or None if there is none."""
+def match_command_name(words: Sequence[CommandWord], names: Container[str]) -> tuple[str, int] | None:
+    """Return the longest of ``names`` that ``words`` begin with and its number of words, or None if there is none."""
     for count in range(min(MAX_COMMAND_NAME_WORDS, len(words)), 0, -1):
         phrase = " ".join(word.text for word in words[:count]).rstrip(":,")
-        if phrase.isascii() and phrase.lower() in names:
-            return names[phrase.lower()], count
+        name = unicodedata.normalize("NFC", phrase.lower())
+        if name in names and _KELVIN_SIGN not in phrase:
+            return name, count
     return None
 
 
@@ -358,11 +362,10 @@ class ArgumentParser:
     def _parse_help_topic(self, word: CommandWord) -> str:
         match = match_command_name(self.words[self.at :], self.topics)
         if match is None:
-            suggestion = suggest_similar_word(word.text, self.topics)
-            raise self.build_error(MistakeKind.UNKNOWN_COMMAND, word, suggestion)
-        topic, word_count = match
+            raise self.build_error(MistakeKind.UNKNOWN_COMMAND, word)
+        spelling, word_count = match
         self.at += word_count
-        return topic
+        return self.topics[spelling]
 
     def _try_parse_item(self) -> ItemMention | None:
         """Consume a reference to an item and return it, or return None if none comes next.

@@ -13,6 +13,7 @@ from bot.commands.canonical import CanonicalWords, format_item_argument, format_
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.registry import Registry, cache_until_registries_change
 from bot.text.mentions import ItemMention
+from bot.text.relations import strip_accents
 from bot.vocabulary import Permission
 
 
@@ -90,8 +91,12 @@ def list_command_specs() -> tuple[CommandSpec[Any], ...]:
 
 @cache_until_registries_change
 def map_spellings_to_names() -> Mapping[str, str]:
-    """Return a mapping from each command's name and aliases to its name."""
-    return {spelling: spec.name for spec in list_command_specs() for spelling in (spec.name, *spec.aliases)}
+    """Return a mapping from each command's name, aliases and French names, with and without accents, to its name."""
+    return {
+        spelling: spec.name
+        for spec in list_command_specs()
+        for spelling in (spec.name, *spec.aliases, *spec.french_names, *map(strip_accents, spec.french_names))
+    }
 
 
 @cache_until_registries_change

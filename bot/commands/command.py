@@ -64,16 +64,22 @@ class CommandMistake:
     start: int
     end: int
     command: str | None = None
-    """The command that was meant, if that is known."""
+    """The command that was meant, if that is known. It may be one that only the terminal has."""
     suggestion: str | None = None
     """What was perhaps meant instead, or what is missing, in the form in which it would be typed."""
 
 
 def list_command_mentions(command: Command | CommandMistake) -> Iterator[ItemMention]:
     """Yield the mentions of items in ``command``, in the order of its fields."""
+    return (argument for argument in _list_arguments(command) if isinstance(argument, ItemMention))
+
+
+def has_free_text(command: Command | CommandMistake) -> bool:
+    """Return whether ``command`` passes on words as they were typed, such as a reason or a wish."""
+    return any(isinstance(argument, CommandText) for argument in _list_arguments(command))
+
+
+def _list_arguments(command: Command | CommandMistake) -> Iterator[object]:
     for command_field in fields(command):
         value = getattr(command, command_field.name)
-        if isinstance(value, ItemMention):
-            yield value
-        elif isinstance(value, tuple):
-            yield from (entry for entry in value if isinstance(entry, ItemMention))
+        yield from value if isinstance(value, tuple) else (value,)

@@ -6,17 +6,11 @@ exception.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
-from bot.commands.arguments import (
-    ArgumentParser,
-    CommandSyntaxError,
-    match_command_name,
-    match_relation,
-    suggest_similar_word,
-)
+from bot.commands.arguments import ArgumentParser, CommandSyntaxError, match_command_name, match_relation
 from bot.commands.catalogue import (
     find_command_spec,
     format_canonical_command,
@@ -24,10 +18,19 @@ from bot.commands.catalogue import (
     list_command_specs,
     map_spellings_to_names,
 )
-from bot.commands.command import Command, CommandMistake, CommandText, Help
+from bot.commands.command import Command, CommandMistake, CommandText, Help, has_free_text
 from bot.commands.command_spec import CommandSpec
+from bot.commands.hints import suggest_command
 from bot.commands.remarks import Remark, RemarkOpening, find_remarks
-from bot.commands.words import CommandWord, UnclosedQuote, split_argv, split_words, strip_final_punctuation
+from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
+from bot.commands.words import (
+    CommandWord,
+    UnclosedQuote,
+    split_argv,
+    split_words,
+    strip_closing_politeness,
+    strip_final_punctuation,
+)
 from bot.frozen import dataclass, replace
 from bot.record.message import MistakeKind
 from bot.text.bot_address import (
@@ -45,6 +48,8 @@ MAX_COMMANDS_PER_TEXT = 10
 """The maximum number of commands and mistakes in one text. One further mistake stands for all the rest."""
 MAX_COMMAND_LINE_LENGTH = 1_000
 """The maximum length of a command line, in code points."""
+_MAX_CLOSING_POLITENESSES = 3
+"""How many may follow each other, as in ``stp, merci``. The line is parsed once more for each."""
 
 _UNINDENTED_LINE_PATTERN = re.compile(r"(?<![^\r\n])(?! {4}| {0,3}\t)[^\r\n]+")
 """Matches a line that is not indented far enough to be a code block."""
@@ -168,13 +173,30 @@ def _parse_command_line(line: str, start: int, grammar: GrammarSettings) -> Comm
     if strip_hidden_characters(line) != line:
         return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line))
     prefix_length = find_command_prefix_length(line, grammar.slug) or 0
+    command = _parse_line_as_typed(line, start, prefix_length, grammar)
+    for _ in range(_MAX_CLOSING_POLITENESSES):
+        shorter_line = strip_closing_politeness(line)
+        if has_free_text(command) or not prefix_length < len(shorter_line) < len(line):
+            break
+        shorter_command = _parse_line_as_typed(shorter_line, start, prefix_length, grammar)
+        if isinstance(shorter_command, CommandMistake) and not isinstance(command, CommandMistake):
+            break  # The command needs that word, as in `--label thanks`.
+        line, command = shorter_line, shorter_command
+    return command
+
+
+def _parse_line_as_typed(
+    line: str, start: int, prefix_length: int, grammar: GrammarSettings
+) -> Command | CommandMistake:
+    """Parse all words of ``line`` after the ``/ecos`` or ``@slug``, which has ``prefix_length`` characters."""
     words = split_words(line[prefix_length:], start + prefix_length)
     if isinstance(words, UnclosedQuote):
-        spec = find_command_spec(line[prefix_length:].split(maxsplit=1)[0].rstrip(":,"))
-        if spec is None or spec.read is None:
-            return _build_mistake(MistakeKind.UNCLOSED_QUOTE, words.start, words.end)
+        unclosed_quote = words
         words = split_words(line[prefix_length:], start + prefix_length, prose=True)
         assert not isinstance(words, UnclosedQuote)
+        spec, _ = _identify_command(words, grammar)
+        if spec is None or spec.read is None:
+            return _build_mistake(MistakeKind.UNCLOSED_QUOTE, unclosed_quote.start, unclosed_quote.end)
     return _parse_words(words, CommandText(line, start, start + len(line)), grammar)
 
 
@@ -186,8 +208,7 @@ def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: Gramm
     first = words[0]
     spec, rest = _identify_command(words, grammar)
     if spec is None:
-        suggestion = _suggest_command(first.text, grammar)
-        return _build_mistake(MistakeKind.UNKNOWN_COMMAND, first.start, first.end, suggestion)
+        return _explain_unknown_command(words, _list_relation_hints(first.text, grammar))
     argument_parser = ArgumentParser(
         command=spec.name,
         slots=frozenset(spec.slots),
@@ -203,7 +224,9 @@ def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: Gramm
             return command
         parsed_arguments = argument_parser.parse_arguments()
     except CommandSyntaxError as error:
-        return error.mistake
+        if error.mistake.kind is MistakeKind.UNKNOWN_COMMAND:  # the topic of `help`
+            return _explain_unknown_command(rest[argument_parser.at :], ())
+        return _find_terminal_command(words) or error.mistake
     missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
         return CommandMistake(MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value)
@@ -217,13 +240,16 @@ def _identify_command(
     """Return the spec of the command that ``words`` begin with (None if unknown), and the words of its arguments.
 
     A relation with more words after it makes a link, even if a command without arguments has the same name:
-    ``related #5``.
+    ``related #5``. So does a relation that the operator has named like a French command.
     """
     relation_match = match_relation(words, grammar)
     if name_match := match_command_name(words, map_spellings_to_names()):
-        spec = find_command_spec(name_match[0])
-        rest = words[name_match[1] :]
-        if spec is None or spec.slots or spec.read or not (relation_match and rest):
+        spelling, word_count = name_match
+        spec = find_command_spec(map_spellings_to_names()[spelling])
+        assert spec is not None, "each spelling is that of a spec"
+        rest = words[word_count:]
+        precedes_relations = (spec.slots or spec.read) and spelling in (spec.name, *spec.aliases)
+        if precedes_relations or not (relation_match and rest):
             return spec, rest
     if relation_match is None or (
         relation_match[1] == 1 and normalize_words(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
@@ -232,11 +258,27 @@ def _identify_command(
     return next((spec for spec in list_command_specs() if spec.nameless), None), words
 
 
-def _suggest_command(word: str, grammar: GrammarSettings) -> str | None:
-    relations = (
-        () if normalize_words(word) in _IMPERATIVE_RELATION_WORDS else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
+def _explain_unknown_command(words: Sequence[CommandWord], relations: Iterable[str]) -> CommandMistake:
+    """Return the mistake for ``words`` that begin with no command. Its hint may be one of ``relations``."""
+    first = words[0]
+    return _find_terminal_command(words) or _build_mistake(
+        MistakeKind.UNKNOWN_COMMAND, first.start, first.end, suggest_command(first.text, relations)
     )
-    return suggest_similar_word(word, (*map_spellings_to_names(), *relations))
+
+
+def _find_terminal_command(words: Sequence[CommandWord]) -> CommandMistake | None:
+    """Return the mistake that names the terminal's command with which ``words`` begin, or None if there is none."""
+    match = match_command_name(words, TERMINAL_ONLY_COMMANDS)
+    if match is None:
+        return None
+    name, word_count = match
+    return replace(_build_mistake(MistakeKind.UNKNOWN_COMMAND, words[0].start, words[word_count - 1].end), command=name)
+
+
+def _list_relation_hints(word: str, grammar: GrammarSettings) -> Iterable[str]:
+    """Return the relations that may be suggested for ``word``. An order, such as ``fix``, asks for no link."""
+    is_order = normalize_words(word) in _IMPERATIVE_RELATION_WORDS
+    return () if is_order else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
 
 
 def _build_mistake(kind: MistakeKind, start: int, end: int, suggestion: str | None = None) -> CommandMistake:

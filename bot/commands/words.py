@@ -4,6 +4,7 @@ iOS turns ``--`` into a dash and ``"`` into curly quotes; both are read as what 
 not a word, and a Markdown link counts as one word, which is its address.
 """
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -18,6 +19,13 @@ _MARKDOWN_LINK_PATTERN = compile_lazily(
 )
 _PUNCTUATION_PATTERN = compile_lazily(r"\s*[.,;:!?…]+(?=\s|$)")
 _HTML_COMMENT_PATTERN = compile_lazily(r"<!--.*?(?:-->|\Z)")
+_CLOSING_POLITENESS_PATTERN = compile_lazily(
+    r"(?<=\s)(?:[-–—]\s+)?"
+    r"(?:s\.?[tv]\.?p|s['’ ]?il[\s-](?:te|vous)[\s-]pla(?:î|i\u0302?)t|merci(?:\s(?:beaucoup|bien|d['’]avance))?"
+    r"|please|pl[sz]|thanks(?:\sa\slot)?|thank\syou|thx)"
+    r"[^\w\"'“”»’]*$",  # Punctuation or an emoji may follow. A quote would make the word part of a value.
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +110,12 @@ def strip_final_punctuation(words: Sequence[CommandWord]) -> list[CommandWord]:
         return [*words]
     punctuation = words[-1].text[len(text) :] + words[-1].stop
     return [*words[:-1], replace(words[-1], text=text, stop=punctuation)]
+
+
+def strip_closing_politeness(line: str) -> str:
+    """Return ``line`` without the one "please" or "merci" that ends it, and the comma before that."""
+    politeness = _CLOSING_POLITENESS_PATTERN.search(line)
+    return line[: politeness.start()].rstrip().rstrip(",;:").rstrip() if politeness else line
 
 
 def _find_word_end(line: str, position: int) -> int:

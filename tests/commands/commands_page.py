@@ -41,6 +41,13 @@ repositories of the demo.
 Each command needs one of GitHub's roles in the repository, or a higher one. From the lowest to the highest,
 the roles are read, triage, write, maintain and admin.
 
+A line may end in "please", "thanks", "stp", "svp", "s'il te plaît", "s'il vous plaît" or "merci", as in
+`/ecos statut, merci !`. ecos ignores that, except where the command passes your words on, as `repair`, `split`,
+`reject`, `waive` and a session's note do. The everyday commands also have [French names](#french-names).
+
+For an unknown word, ecos suggests the nearest command. It suggests one that opens a gate, approves or merges only
+for an obvious typo, such as `mrege`. For a command that only the terminal has, such as `brief`, it says so.
+
 ## On the terminal
 
 Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
@@ -64,6 +71,19 @@ These commands never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `d
 `erase`, `backup`, `rebuild`, `leave`, `setup`, `agent setup`, `group init`, `group add` and `group remove`.
 """
 
+_FRENCH_NAMES = """
+## French names
+
+These names work in comments, whichever language ecos replies in, and need the same role as the English name. Case does
+not matter, and you can leave out the accent. Options stay in English.
+
+`annuler` takes back what ecos did last. To stop an agent, write `/ecos arrête`. To cancel a merge, write
+`/ecos merge --cancel`.
+
+| command | in French |
+|---|---|
+"""
+
 _RELATIONS = """
 ## Relations
 
@@ -82,7 +102,13 @@ an item has the relation `relates`. [Links](links.md) has all the rules.
 
 def render_commands_page() -> str:
     """Render the documentation of all commands and all relation words as Markdown."""
-    return _HEAD + "".join(map(_render_command_section, list_command_specs())) + _RELATIONS + _render_relation_rows()
+    sections = "".join(map(_render_command_section, list_command_specs()))
+    return _HEAD + sections + _FRENCH_NAMES + _render_french_name_rows() + _RELATIONS + _render_relation_rows()
+
+
+def _render_french_name_rows() -> str:
+    specs = (spec for spec in list_command_specs() if spec.french_names)
+    return "".join(f"| [{spec.name}](#{spec.name}) | {', '.join(spec.french_names)} |\n" for spec in specs)
 
 
 def _render_command_section(row: CommandSpec[Any]) -> str:

@@ -17,14 +17,13 @@ from bot.commands.catalogue import (
     format_canonical_command,
     get_command_spec,
     list_command_specs,
-    map_spellings_to_names,
 )
 from bot.commands.command import Help
 from bot.commands.command_spec import CommandSpec
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
-from bot.text.relations import build_grammar_settings
+from bot.text.relations import build_grammar_settings, strip_accents
 from bot.vocabulary import Permission
 from tests.commands.commands_page import render_commands_page
 
@@ -64,7 +63,9 @@ def test_exactly_eight_commands_are_marked_common_for_the_short_help() -> None:
 
 
 def test_command_names_and_aliases_are_unique() -> None:
-    assert len(map_spellings_to_names()) == sum(1 + len(row.aliases) for row in list_command_specs())
+    names = [name for row in list_command_specs() for name in (row.name, *row.aliases, *row.french_names)]
+
+    assert len({*map(strip_accents, names)}) == len(names)
 
 
 def test_command_lookup_ignores_case_but_rejects_unicode_lookalikes() -> None:

@@ -151,7 +151,7 @@ def comment_lines() -> Iterator[str]:
             f"group {row.group.value}",
             "acts" if row.acting else "only answers",
             *(f"place {place.value}" for place in row.places),
-            *(f"alias {alias}" for alias in row.aliases),
+            *(f"alias {alias}" for alias in (*row.aliases, *row.french_names)),
             *(f"example {spelled(example)}" for example in (*row.examples, *row.natural)),
             *(f"help {code.value} {row.render_help(code)} {row.render_permission_note(code)}" for code in Language),
         ]

@@ -11,6 +11,7 @@ from typing import Any
 
 from bot.commands.catalogue import find_command_spec, list_command_specs
 from bot.commands.command_spec import CommandSpec
+from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
 from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
@@ -120,13 +121,20 @@ def _render_help(message: HelpShown, audience: Audience) -> str:
         help=row.render_help(language),
         right=row.permission.name.lower(),
         more=row.render_permission_note(language),
+        french_names=Markdown(", ").join(Markdown("`{}`").format(name) for name in row.french_names),
         examples=Markdown("\n".join((*row.natural, *row.examples))),
     )
 
 
 def _build_help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
     natural = row.natural[0] if row.aliases or row.nameless else ""
-    return {"form": row.minimal_usage, "natural": natural, "help": row.render_help(language)}
+    french_name = next(iter(row.french_names), "")
+    return {
+        "form": row.minimal_usage,
+        "natural": natural,
+        "french_name": french_name,
+        "help": row.render_help(language),
+    }
 
 
 def _render_doctor(message: SetupReportShown, audience: Audience) -> str:
@@ -432,6 +440,8 @@ def _render_proof(proof: Proof, audience: Audience) -> Markdown:
 
 def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
     texts = TEXTS[audience.language]
+    if mistake.kind is MistakeKind.UNKNOWN_COMMAND and mistake.command in TERMINAL_ONLY_COMMANDS:
+        return texts.terminal_only(command=f"ecos {mistake.command}")
     words = audience.words(mistake.words.text) if mistake.words else None
     wrong_words = words[mistake.words.start : mistake.words.end] if words and mistake.words else None
     row = find_command_spec(mistake.command) if mistake.command else None

@@ -180,7 +180,7 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     """Something for each of ``takes``: hostile words, but for what code chooses."""
     many = {"rows", "previews", "states"}
     lists = {"commands", "common", "others"} if text.startswith("help_") else ()
-    commands = [dict.fromkeys(("usage", "form", "natural", "help"), HOSTILE)]
+    commands = [dict.fromkeys(("usage", "form", "natural", "french_name", "help"), HOSTILE)]
     fixed: dict[str, object] = {
         name: [HOSTILE] if name in many else commands if name in lists else HOSTILE for name in takes
     }

@@ -1,0 +1,166 @@
+"""Tests that comments are understood as people type them: French names, politeness, hints, terminal commands."""
+
+import unicodedata
+
+import click
+import pytest
+
+from bot.cli.main import ecos
+from bot.commands.catalogue import list_command_specs, map_spellings_to_names
+from bot.commands.command import CommandMistake
+from bot.commands.french_names import FRENCH_NAMES
+from bot.commands.parser import ParsedLine, parse_commands
+from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
+from bot.frozen import replace
+from bot.orchestrator.inputs.quoted_input import build_mistake_message
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_reply
+from bot.record.message import MistakeKind
+from bot.state.model import State
+from bot.text.relations import build_grammar_settings, strip_accents
+from bot.vocabulary import TextId
+
+GRAMMAR = build_grammar_settings()
+
+
+def parse(words: str) -> ParsedLine:
+    (line,) = parse_commands(f"/ecos {words}", GRAMMAR)
+    return line
+
+
+def parse_mistake(words: str) -> CommandMistake:
+    mistake = parse(words).command
+    assert isinstance(mistake, CommandMistake)
+    return mistake
+
+
+def render_reply_to_mistake(words: str) -> str:
+    message = build_mistake_message(parse_mistake(words), TextId("comment"))
+    return render_reply((message,), Audience(State(), lambda _: f"/ecos {words}", "https://github.com"))
+
+
+@pytest.mark.parametrize("name", FRENCH_NAMES)
+def test_french_name_means_its_command_in_any_case_with_or_without_accent(name: str) -> None:
+    item = " #3" if name.endswith("link") else ""
+    for french in FRENCH_NAMES[name]:
+        for typed in (french, french.upper(), strip_accents(french), unicodedata.normalize("NFD", french)):
+            assert parse(typed + item).key == parse(name + item).key
+            assert parse(f"aide {typed}").key == f"help {name}"
+
+
+@pytest.mark.parametrize("word", ["fusionné", "approuvé", "fusion", "mérge", "\uff4derge", "fusioner"])
+def test_near_miss_of_a_name_neither_merges_nor_approves(word: str) -> None:
+    assert parse_mistake(word).kind is MistakeKind.UNKNOWN_COMMAND
+
+
+def test_french_repair_passes_on_its_remark_despite_an_open_quote() -> None:
+    (line,) = parse_commands("/ecos répare #3 garde « le total\net la TVA, merci", GRAMMAR)
+
+    assert line.remark is not None
+    assert line.remark.words is not None
+    assert line.remark.words.words == "garde « le total\net la TVA, merci"
+
+
+def test_operators_relation_with_the_french_name_of_a_command_still_links() -> None:
+    grammar = replace(GRAMMAR, words={**GRAMMAR.words, "lance": GRAMMAR.words["uses"]})
+
+    (line,) = parse_commands("/ecos lance #3", grammar)
+
+    assert line.key == "link #3 as uses"
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [
+        ("ARRETE stp", "stop"),
+        ("statut, merci !", "status"),
+        ("status please", "status"),
+        ("état #3, s’il vous plaît.", "status #3"),
+        ("arrête s'il te plai\u0302t, merci beaucoup 🙏", "stop"),
+        ("statut\u00a0s.v.p.\u202f!", "status"),
+        ("pourquoi ? Merci", "why"),
+        ("annuler stp", "undo"),
+        ("undo label - thanks", "undo label"),
+        ("merge --cancel, thank you", "merge --cancel"),
+        ("blocked by #3 please", "link #3 as depends-on"),
+        ("split --no-plan svp", "split --no-plan"),
+        ("ready --label please thanks", 'ready --label "please"'),
+    ],
+)
+def test_closing_politeness_is_ignored(typed: str, meant: str) -> None:
+    assert parse(typed).key == meant
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "repair #3 say thanks",
+        "repair please",
+        "waive it is compatible, merci !",
+        "reject no thanks",
+        "split two issues please",
+        "session --note say thanks",
+        "agent merci",
+        'ready --label "many thanks"',
+    ],
+)
+def test_politeness_stays_in_free_text_and_in_values(words: str) -> None:
+    assert parse(words).key == words
+
+
+@pytest.mark.parametrize("words", ["merge, no thanks", "merge later please", "merge --please", "approuve non merci"])
+def test_politeness_does_not_excuse_other_words(words: str) -> None:
+    assert parse_mistake(words).command in ("merge", "approve")
+
+
+def test_commands_that_open_a_gate_approve_or_merge_declare_it() -> None:
+    names = {spec.name for spec in list_command_specs() if spec.opens_gate}
+
+    assert names == {"waive", "merge", "approve", "approve-text", "approve-workflows"}
+
+
+@pytest.mark.parametrize(
+    "word",
+    [
+        *("waste", "wave", "waiver", "verge", "marge", "mere", "merci", "emerge", "unmerge", "improve"),
+        *("disapprove", "approved", "éprouve", "fusionnée", "fonctionne", "workflows", "cancel", "help wait"),
+    ],
+)
+def test_another_word_leads_to_the_help_and_not_to_a_gate(word: str) -> None:
+    assert render_reply_to_mistake(word).endswith("`/ecos help` lists the commands.")
+
+
+@pytest.mark.parametrize(
+    ("typo", "meant"),
+    [
+        *(("mrege", "merge"), ("merg", "merge"), ("mergge", "merge"), ("wavie", "waive"), ("aprove", "approve")),
+        *(("apprive", "approve"), ("approvetext", "approve-text"), ("fusioner", "fusionner"), ("aied", "aide")),
+        *(("arrète", "arrête"), ("pourqoi stp", "pourquoi"), ("stauts", "status"), ("stp", "stop")),
+    ],
+)
+def test_typo_gets_a_hint(typo: str, meant: str) -> None:
+    assert parse_mistake(typo).suggestion == meant
+
+
+@pytest.mark.parametrize(
+    ("typed", "command"),
+    [
+        ("brief", "brief"),
+        ("Brief --since 7d, merci", "brief"),
+        ("run logs #3", "run logs"),
+        ("agent add builder", "agent add"),
+        ("help scan", "scan"),
+    ],
+)
+def test_reply_to_a_command_of_the_terminal_shows_it(typed: str, command: str) -> None:
+    assert f"in the terminal, on the machine where ecos runs: `ecos {command}`." in render_reply_to_mistake(typed)
+
+
+def test_list_of_terminal_only_commands_matches_the_terminal() -> None:
+    context = click.Context(ecos)
+    names = {*ecos.list_commands(context)}
+    for name in ecos.list_commands(context):
+        if isinstance(group := ecos.get_command(context, name), click.Group):
+            names |= {f"{name} {subcommand}" for subcommand in group.list_commands(context)}
+
+    assert names - map_spellings_to_names().keys() == TERMINAL_ONLY_COMMANDS
