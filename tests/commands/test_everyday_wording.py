@@ -116,7 +116,7 @@ def test_politeness_does_not_excuse_other_words(words: str) -> None:
 def test_commands_that_open_a_gate_approve_or_merge_declare_it() -> None:
     names = {spec.name for spec in list_command_specs() if spec.opens_gate}
 
-    assert names == {"waive", "merge", "approve", "approve-text", "approve-workflows"}
+    assert names == {"waive", "unlink", "merge", "approve", "approve-text", "approve-workflows"}
 
 
 @pytest.mark.parametrize(
@@ -124,6 +124,7 @@ def test_commands_that_open_a_gate_approve_or_merge_declare_it() -> None:
     [
         *("waste", "wave", "waiver", "verge", "marge", "mere", "merci", "emerge", "unmerge", "improve"),
         *("disapprove", "approved", "éprouve", "fusionnée", "fonctionne", "workflows", "cancel", "help wait"),
+        "unblock",
     ],
 )
 def test_another_word_leads_to_the_help_and_not_to_a_gate(word: str) -> None:

@@ -105,6 +105,7 @@ COMMAND_SPECS = (
         group=CommandGroup.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
+        opens_gate=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
         needs=(ArgumentSlot.TARGET,),
         build=lambda arguments: _build_existing_link_command(Unlink, arguments),
