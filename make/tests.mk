@@ -1,7 +1,7 @@
 # The tests and measurements that make test and make test-slow leave out. CONTRIBUTING.md says when to run which.
 
 .PHONY: test-long test-windows types-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
-.PHONY: links matching related references fuzz reach
+.PHONY: links matching theory related references fuzz reach
 
 # The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
 # .github/workflows/long.yml.
@@ -93,6 +93,9 @@ links: setup ## how many links of labelled texts are found: TEXTS=FILE for anoth
 
 matching: setup ## how well words alone match labelled plans with their work: PLANS=FOLDER for others
 	@$(BIN)/python -m tests.crews.judge $(PLANS)
+
+theory: setup ## how well the model in ECOS_LLM links labelled design documents with their work: DOCUMENTS=FOLDER
+	@$(BIN)/python -m tests.crews.theory_judge $(or $(DOCUMENTS),$(error make theory needs DOCUMENTS=FOLDER: see tests/crews/theory_judge.py))
 
 related: setup ## how often /ecos related finds a known partner in recorded repositories
 	@$(BIN)/python -m tests.features.suggestions.recorded

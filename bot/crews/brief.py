@@ -1,4 +1,4 @@
-"""Defines the input and output of a crew: it gets a brief and returns pairs of a plan's item and work.
+"""Defines the input and output of a crew: it gets a brief, and returns pairs of a plan's item and work with sentences.
 
 The items of the plan are called its "theory". Anybody may have written the texts of facts, so a crew must
 treat them as data.
@@ -12,10 +12,8 @@ from bot.crews.proposal import IssueAtWork, SplitInstructions
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
-MAX_FACTS_PER_BRIEF = 240
-"""The maximum number of facts in one brief. The plan's items come first, then the work in the order of its links."""
 MAX_FACT_TEXT_LENGTH = 240
-"""Maximum length of the text of one fact, in code points."""
+"""Maximum length of a title, and of the words by which an item of the plan is quoted, in code points."""
 
 
 class PlanLineKind(StrEnum):
@@ -26,6 +24,8 @@ class PlanLineKind(StrEnum):
     """An entry of a checklist, or of a plain list of work."""
     REFERENCE = "reference"
     """A plain line that names other items."""
+    PASSAGE = "passage"
+    """Any other part of the text, such as a paragraph, a plain list entry, a table's row or a block of code."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,11 +41,25 @@ class TheoryFact:
     """The work that the item's text names."""
     under: FactId | None = None
     """The task or heading that the item belongs to."""
+    text: str = ""
+    """All that the item says, if that is more than ``words``."""
+    names_other_work: bool = False
+    """Whether the item names work of its own that is not in the brief."""
+    heading: str = ""
+    """The words of ``under``. Only a portion of a brief that lacks that item has them."""
+
+    @property
+    def names_its_work(self) -> bool:
+        """Whether the item itself says what its work is. Then neither a model nor similar words add any."""
+        return bool(self.refers) or self.names_other_work
 
 
 @dataclass(frozen=True, slots=True)
 class WorkFact:
-    """An issue or pull request with a confirmed link to the master issue. Its id is ``W1``, ``W2`` and so on."""
+    """An issue or pull request with a confirmed link to the master issue, or a part of such an issue.
+
+    Its id is ``W1``, ``W2`` and so on.
+    """
 
     id: FactId
     item: IssueId
@@ -61,6 +75,10 @@ class WorkFact:
     body: str = ""
     """The start of the work's text. Anybody may have written it, so it justifies no pair by itself."""
     not_planned: bool = False
+    part_of: FactId | None = None
+    """The linked issue that the work is a part of, if it has no link to the master issue itself."""
+    status: str = ""
+    """What ecos knows of the work's progress, for a crew that sums it up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +111,8 @@ class Brief:
     """The repositories that a person chose, with an option or with words such as "everywhere"."""
     is_typed_by_maintainer: bool = False
     """Whether ``text`` has a maintainer's own words, and not those of an agent, an outsider or a file."""
+    status: str = ""
+    """What ecos knows of the master issue's progress, for a crew that sums it up."""
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:
@@ -105,3 +125,20 @@ class PlanWorkPair(NamedTuple):
 
     theory: FactId
     work: FactId
+
+
+@dataclass(frozen=True, slots=True)
+class Explanation:
+    """A model's sentences about the plan's item ``theory``. Each may be empty."""
+
+    theory: FactId
+    how: str = ""
+    """How the item's work realises it."""
+    missing: str = ""
+    """What the item asks for and no work does."""
+    conflict: str = ""
+    """Where the item's work does something else than the item says."""
+
+    @property
+    def has_sentences(self) -> bool:
+        return bool(self.how or self.missing or self.conflict)

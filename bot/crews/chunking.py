@@ -1,21 +1,36 @@
-"""Divides a brief that does not fit the model's context into chunks, and merges the answers. All functions are pure.
+"""Divides a brief that is too large for one call into chunks, and merges the answers. All functions are pure.
 
-The chunks of a matching together contain every combination of a line and a piece of work. A review that does
-not fit gets only the facts of the pairs that it judges.
+The chunks of a matching together contain every combination of a line and a piece of work. A later step that
+does not fit gets only the facts of the pairs that it is about.
 """
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
-from bot.crews.answers import Match, Matching, Part, Review, parse_matched_pairs, parse_reviewed_pairs, serialize_answer
-from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.answers import (
+    Matching,
+    Part,
+    Review,
+    build_matches,
+    parse_matched_pairs,
+    parse_reviewed_pairs,
+    serialize_answer,
+)
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.strict_json import parse_dataclass
+from bot.record.draft import DraftPurpose
+
+ANSWER_TOKENS_PER_ITEM = 40
+"""The average length of what a model writes about one item of a document. Most items get no sentence."""
 
 
-def divide_brief(brief: Brief, role: Part, previous_answer: str | None, fits: Callable[[Brief], bool]) -> list[Brief]:
+def divide_brief(
+    brief: Brief, role: Part, previous_answer: str | None, fits: Callable[[Brief], bool], answer_tokens: int
+) -> list[Brief]:
     """Return the chunks of ``brief`` that an agent is asked about after ``previous_answer``.
 
-    The brief is halved until ``fits`` accepts each chunk. One line with one piece of work is never divided.
+    The brief is halved until ``fits`` accepts each chunk, and each answer will fit into ``answer_tokens``. One
+    line with one piece of work is never divided.
     """
     if previous_answer is not None:
         pending_pairs = (
@@ -24,27 +39,44 @@ def divide_brief(brief: Brief, role: Part, previous_answer: str | None, fits: Ca
         pairs = _filter_pairs_in_brief(pending_pairs, brief)
         if not pairs:
             return []
-        if role is Part.REVIEW and not fits(brief):
+        if _needs_longer_answer(brief, answer_tokens) or not fits(brief):
             fact_ids = {fact for pair in pairs for fact in pair}
-            theory = tuple(fact for fact in brief.theory if fact.id in fact_ids)
-            brief = replace(brief, theory=theory, work=tuple(fact for fact in brief.work if fact.id in fact_ids))
+            brief = _keep_lines(brief, [fact for fact in brief.theory if fact.id in fact_ids])
+            if role is Part.REVIEW:
+                brief = replace(brief, work=tuple(fact for fact in brief.work if fact.id in fact_ids))
     line_count = len(brief.theory)
     work_count = len(brief.work)
-    if max(line_count, work_count) <= 1 or fits(brief):
+    has_too_many_lines = line_count > 1 and _needs_longer_answer(brief, answer_tokens)
+    if not has_too_many_lines and (max(line_count, work_count) <= 1 or fits(brief)):
         return [brief]
-    if line_count > 1 and (work_count <= 1 or line_count > 2 * work_count):  # work takes about twice the room of a line
+    # Work takes about twice the room of a line.
+    if has_too_many_lines or (line_count > 1 and (work_count <= 1 or line_count > 2 * work_count)):
         halves = [
-            replace(brief, theory=half) for half in (brief.theory[: line_count // 2], brief.theory[line_count // 2 :])
+            _keep_lines(brief, half) for half in (brief.theory[: line_count // 2], brief.theory[line_count // 2 :])
         ]
     else:
         halves = [replace(brief, work=half) for half in (brief.work[: work_count // 2], brief.work[work_count // 2 :])]
-    return [chunk for half in halves for chunk in divide_brief(half, role, previous_answer, fits)]
+    return [chunk for half in halves for chunk in divide_brief(half, role, previous_answer, fits, answer_tokens)]
+
+
+def _needs_longer_answer(brief: Brief, answer_tokens: int) -> bool:
+    """Return whether the sentences about the lines of ``brief`` will probably take more than ``answer_tokens``."""
+    open_lines = [line for line in brief.theory if line.kind is not PlanLineKind.HEADING and not line.names_its_work]
+    return brief.purpose is DraftPurpose.LINK_THEORY and len(open_lines) * ANSWER_TOKENS_PER_ITEM > answer_tokens
+
+
+def _keep_lines(brief: Brief, lines: Sequence[TheoryFact]) -> Brief:
+    """Return ``brief`` with only ``lines``. One whose heading or task is not among them gets that one's words."""
+    kept_ids = {line.id for line in lines}
+    lost_words = {line.id: line.words for line in brief.theory if line.id not in kept_ids}
+    theory = (replace(line, heading=lost_words[line.under]) if line.under in lost_words else line for line in lines)
+    return replace(brief, theory=tuple(theory))
 
 
 def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
     """Return ``answer`` reduced to what it says about the facts of ``brief``."""
     if role is Part.MATCHING:
-        return _serialize_pairs_as_matcher_answer(_filter_pairs_in_brief(parse_matched_pairs(answer), brief), brief)
+        return _merge_matchings([parse_dataclass(Matching, answer)], brief)
     line_ids = {fact.id for fact in brief.theory}
     work_ids = {fact.id for fact in brief.work}
     verdicts = (
@@ -59,13 +91,19 @@ def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
     return serialize_answer(Review(tuple(verdict for verdict in verdicts if verdict.right or verdict.wrong)))
 
 
-def merge_answers(role: Part, answers: Sequence[str], brief: Brief) -> str:
-    """Merge the answers about the chunks of ``brief`` into one. Each must already be narrowed to its chunk."""
-    if role is Part.MATCHING:
-        return _serialize_pairs_as_matcher_answer(frozenset().union(*map(parse_matched_pairs, answers)), brief)
-    return serialize_answer(
-        Review(tuple(verdict for answer in answers for verdict in parse_dataclass(Review, answer).pairs))
-    )
+def merge_answers(role: Part, answers: Sequence[tuple[Brief, str]], brief: Brief) -> str:
+    """Merge the answers about the chunks of ``brief`` into one. Each comes with its chunk."""
+    narrowed = [(chunk, narrow_answer(role, answer, chunk)) for chunk, answer in answers]
+    if role is Part.REVIEW:
+        reviews = (parse_dataclass(Review, answer) for _, answer in narrowed)
+        return serialize_answer(Review(tuple(verdict for review in reviews for verdict in review.pairs)))
+    matchings = []
+    for chunk, answer in narrowed:
+        matching = parse_dataclass(Matching, answer)
+        if len(chunk.work) < len(brief.work):  # The rest of the work may do what the model has missed.
+            matching = Matching(tuple(replace(item_match, missing="") for item_match in matching.pairs))
+        matchings.append(matching)
+    return _merge_matchings(matchings, brief)
 
 
 def _filter_pairs_in_brief(pairs: Iterable[PlanWorkPair], brief: Brief) -> frozenset[PlanWorkPair]:
@@ -74,9 +112,11 @@ def _filter_pairs_in_brief(pairs: Iterable[PlanWorkPair], brief: Brief) -> froze
     return frozenset(pair for pair in pairs if pair.theory in line_ids and pair.work in work_ids)
 
 
-def _serialize_pairs_as_matcher_answer(pairs: frozenset[PlanWorkPair], brief: Brief) -> str:
-    """Return ``pairs`` in the format of the matcher's answer, in the order of the lines and the work in ``brief``."""
-    matches = (
-        Match(line.id, tuple(work.id for work in brief.work if (line.id, work.id) in pairs)) for line in brief.theory
+def _merge_matchings(matchings: Sequence[Matching], brief: Brief) -> str:
+    """Return what ``matchings`` say about the facts of ``brief`` as one answer, with the first summary."""
+    matches = [item_match for matching in matchings for item_match in matching.pairs]
+    pairs = (pair for item_match in matches for pair in item_match.pairs)
+    merged = build_matches(brief, pairs, (item_match.explanation for item_match in matches))
+    return serialize_answer(
+        Matching(merged, next((matching.summary for matching in matchings if matching.summary), ""))
     )
-    return serialize_answer(Matching(tuple(line_match for line_match in matches if line_match.work)))

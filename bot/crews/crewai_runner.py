@@ -35,7 +35,7 @@ _TASKS: dict[str, dict[str, str]] = yaml.safe_load((_PROMPTS_FOLDER / "tasks.yam
 
 MAX_ANSWER_RETRIES = 2
 """How often an agent may correct an invalid answer."""
-PROMPT_OVERHEAD_TOKENS = 350
+PROMPT_OVERHEAD_TOKENS = 400
 """The tokens that a prompt needs besides its task's description: the agent, the example, and CrewAI's own sentences."""
 
 
@@ -86,7 +86,7 @@ class _AgentStep:
 
         If the server finds a chunk too long after all, that chunk is divided again.
         """
-        answers = list[str]()
+        answers = list[tuple[Brief, str]]()
         pending_chunks = self._divide_into_chunks(brief)
         while pending_chunks:
             calls_left = self.client.budget.remaining.calls
@@ -99,7 +99,7 @@ class _AgentStep:
                 )
             chunk = pending_chunks.pop(0)
             try:
-                answers.append(narrow_answer(self.stage.part, self._run_agent(chunk), chunk))
+                answers.append((chunk, self._run_agent(chunk)))
             except Exception:
                 smaller_chunks = self._divide_into_chunks(chunk, too_long=chunk)
                 if not isinstance(self.client.failure, PromptTooLong) or smaller_chunks == [chunk]:
@@ -124,19 +124,24 @@ class _AgentStep:
                 self._render_task_description(chunk), PROMPT_OVERHEAD_TOKENS
             )
 
-        return divide_brief(brief, self.stage.part, self.before.answer if self.before else None, fits_context)
+        previous_answer = self.before.answer if self.before else None
+        return divide_brief(brief, self.stage.part, previous_answer, fits_context, self.client.model.answer_tokens)
 
     def _narrow_previous_answer(self, brief: Brief) -> str | None:
         """Return what the other agent's answer says about the facts of ``brief``, or None in the first step."""
         other_role = Part.MATCHING if self.stage.part is Part.REVIEW else Part.REVIEW
         return narrow_answer(other_role, self.before.answer, brief) if self.before else None
 
+    def _get_task(self, brief: Brief) -> dict[str, str]:
+        """Return the agent's task for the purpose of ``brief``, or its general task if there is none."""
+        return _TASKS.get(f"{self.stage.part} {brief.purpose}") or _TASKS[self.stage.part]
+
     def _render_task_description(self, brief: Brief) -> str:
         """Return the description of the agent's task, with the data of ``brief`` and the previous answer.
 
         It includes the previous answer because CrewAI drops a task's context when an answer is refused.
         """
-        blocks = [_TASKS[self.stage.part]["description"], render_data_block(brief)]
+        blocks = [self._get_task(brief)["description"], render_data_block(brief)]
         if self.before:
             blocks.append(render_answer_block(self.before.name, self._narrow_previous_answer(brief) or ""))
         return "\n\n".join(blocks)
@@ -163,7 +168,7 @@ class _AgentStep:
         task = Task(
             name=self.stage.name,
             description=self._render_task_description(brief),
-            expected_output=_TASKS[role]["expected_output"],
+            expected_output=self._get_task(brief)["expected_output"],
             agent=agent,
             guardrail=validate_output,
             guardrail_max_retries=MAX_ANSWER_RETRIES,

@@ -1,11 +1,11 @@
 """Compares a plan with its work, given a brief and the pairs that were found in it. All functions are pure."""
 
-from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.vocabulary import ItemState
+from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.vocabulary import FactId, ItemState
 
 
 class PlanItemVerdict(StrEnum):
@@ -17,8 +17,10 @@ class PlanItemVerdict(StrEnum):
     """Some of the work is open."""
     MISSING = "missing"
     """No work was identified, whatever the box says."""
+    PARTLY = "partly"
+    """The item has work, but a model says that something is still missing."""
     CONTRADICTION = "contradiction"
-    """The item is ticked though work is open or all was dropped, or is not ticked though all of the work is closed."""
+    """The item's box does not fit the state of its work, or a model says that the work does something else."""
     DOUBT = "doubt"
     """The item is a contradiction only if the work that has similar words really belongs to it."""
     UNPLANNED = "unplanned"
@@ -34,6 +36,18 @@ class Found:
     """The item of the plan, or None for unplanned work."""
     works: tuple[WorkFact, ...]
     """All work that was found for ``item``. If ``item`` is None, this is the one piece of unplanned work."""
+    explanation: Explanation | None = None
+
+    @property
+    def contradicts_box(self) -> bool:
+        """Whether the item is ticked though work is open or all was dropped, or is not ticked though all is done."""
+        return self.item is not None and _classify_by_states(self.item, self.works) is PlanItemVerdict.CONTRADICTION
+
+    @property
+    def is_known_to_readers(self) -> bool:
+        """Whether the item names its own work and agrees with it, so that the plan says all of this itself."""
+        agrees = self.finding in (PlanItemVerdict.DONE, PlanItemVerdict.UNDERWAY)
+        return agrees and self.item is not None and self.item.names_its_work
 
 
 def counts_as_work(work: WorkFact) -> bool:
@@ -43,57 +57,81 @@ def counts_as_work(work: WorkFact) -> bool:
     return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
 
 
-def compute_findings(brief: Brief, pairs: Iterable[PlanWorkPair], *, guessed: bool = False) -> tuple[Found, ...]:
+def compute_findings(
+    brief: Brief, pairs: Iterable[PlanWorkPair], explanations: Iterable[Explanation] = (), *, guessed: bool = False
+) -> tuple[Found, ...]:
     """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
 
-    Work that an item names always belongs to it, and ``pairs`` adds more. Set ``guessed`` if the pairs come
+    The work of an item is what it names, or else what ``pairs`` give it. Set ``guessed`` if the pairs come
     from comparing words.
     """
-    all_pairs = {*pairs, *(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers)}
-    matched_work_ids = {pair.work for pair in all_pairs}
-    unplanned_work = (work for work in brief.work if work.id not in matched_work_ids and counts_as_work(work))
+    open_ids = {item.id for item in brief.theory if not item.names_its_work}
+    all_pairs = {pair for pair in pairs if pair.theory in open_ids}
+    all_pairs.update(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers)
+    matched_ids = {pair.work for pair in all_pairs}
+    matched_ids.update([work.part_of for work in brief.work if work.part_of and work.id in matched_ids])
+    unplanned_work = (
+        work for work in brief.work if work.id not in matched_ids and work.part_of is None and counts_as_work(work)
+    )
+    explanation_by_item = {explanation.theory: explanation for explanation in explanations}
+    item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item)
     return (
-        *(
-            _downgrade_unproven_contradiction(item_finding) if guessed else item_finding
-            for item_finding in _evaluate_plan_items(brief, all_pairs)
-        ),
+        *(map(_downgrade_unproven_contradiction, item_findings) if guessed else item_findings),
         *(Found(PlanItemVerdict.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
 
-def _evaluate_plan_items(brief: Brief, pairs: Collection[PlanWorkPair]) -> Iterator[Found]:
-    """Yield a finding for each item of the plan that has work or is work to do.
+def _evaluate_plan_items(
+    brief: Brief, pairs: Collection[PlanWorkPair], explanations: Mapping[FactId, Explanation]
+) -> Iterator[Found]:
+    """Yield a finding for each item of the plan that has work or sentences, or is work to do.
 
-    A plain line that only names other items gets a finding only if some of its work belongs to no task or
-    heading.
+    A plain line that only names other items gets a finding only if some of its work belongs to no other item.
     """
     reference_ids = {item.id for item in brief.theory if item.kind is PlanLineKind.REFERENCE}
     planned_work_ids = {pair.work for pair in pairs if pair.theory not in reference_ids}
+    work_to_do = _find_work_to_do(brief, pairs, has_sentences=bool(explanations))
     for item in brief.theory:
         works = tuple(work for work in brief.work if PlanWorkPair(item.id, work.id) in pairs)
-        has_unplanned_work = any(work.id not in planned_work_ids for work in works)
-        if has_unplanned_work or (item.id not in reference_ids and (works or _is_planned_work(item, brief))):
-            yield Found(_classify_item(item, works), item, works)
+        explanation = explanations.get(item.id)
+        has_own_work = any(item.id not in reference_ids or work.id not in planned_work_ids for work in works)
+        if has_own_work or explanation or item.id in work_to_do:
+            yield Found(_classify_item(item, works, explanation), item, works, explanation)
+
+
+def _find_work_to_do(brief: Brief, pairs: Collection[PlanWorkPair], *, has_sentences: bool) -> set[FactId]:
+    """Return the items that are a gap if they have no work: the tasks without subtasks, or else such headings.
+
+    A model that writes sentences says itself what is a gap. Only a box or a named item counts without its word.
+    """
+    paired_ids = {pair.theory for pair in pairs}
+    parent_ids = {item.under for item in brief.theory if item.kind is not PlanLineKind.PASSAGE or item.id in paired_ids}
+    tasks = [item for item in brief.theory if item.kind is PlanLineKind.TASK]
+    if has_sentences:
+        items = [task for task in tasks if task.ticked is not None or task.names_its_work]
+    else:
+        items = tasks or [item for item in brief.theory if item.kind is PlanLineKind.HEADING]
+    return {item.id for item in items if item.id not in parent_ids}
 
 
 def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
-    """Turn a contradiction into a doubt, unless the work that the plan itself names proves it."""
-    item = item_finding.item
-    if item is None or item_finding.finding is not PlanItemVerdict.CONTRADICTION:
-        return item_finding
-    named_work = [work for work in item_finding.works if work.id in item.refers]
-    is_proven = _classify_item(item, named_work) is PlanItemVerdict.CONTRADICTION
-    return item_finding if is_proven else Found(PlanItemVerdict.DOUBT, item, item_finding.works)
+    """Turn a contradiction into a doubt, unless the plan itself names the work."""
+    is_named = item_finding.item is not None and item_finding.item.names_its_work
+    if item_finding.finding is PlanItemVerdict.CONTRADICTION and not is_named:
+        return replace(item_finding, finding=PlanItemVerdict.DOUBT)
+    return item_finding
 
 
-def _is_planned_work(item: TheoryFact, brief: Brief) -> bool:
-    """Return whether ``item`` is work to do: it has no items below it, and is a task if the plan has tasks."""
-    if any(other.under == item.id for other in brief.theory):
-        return False
-    return item.kind is PlanLineKind.TASK or all(other.kind is not PlanLineKind.TASK for other in brief.theory)
+def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemVerdict:
+    verdict = _classify_by_states(item, works)
+    if explanation is None or verdict not in (PlanItemVerdict.DONE, PlanItemVerdict.UNDERWAY):
+        return verdict
+    if explanation.conflict:
+        return PlanItemVerdict.CONTRADICTION
+    return PlanItemVerdict.PARTLY if explanation.missing else verdict
 
 
-def _classify_item(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemVerdict:
+def _classify_by_states(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemVerdict:
     states = {work.state for work in works if counts_as_work(work)}
     if not states:
         return PlanItemVerdict.CONTRADICTION if item.ticked and works else PlanItemVerdict.MISSING

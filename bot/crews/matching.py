@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
@@ -27,21 +27,24 @@ def match_by_similar_words(brief: Brief) -> tuple[PlanWorkPair, ...]:
     """Return the pairs of a plan's line and work that have similar words, in the order of the work.
 
     Each piece of work gets its best line, and among equal ones the first task. It also gets each task whose
-    best work it is, if its title has several of that line's words. Lines that only name items are not
-    compared, nor is work that a task or a heading names.
+    best work it is, if its title has several of that line's words. Only tasks and headings are compared,
+    and only with linked work that none of them names. A line that names its own work gets no other.
     """
     candidates = [*_find_candidate_pairs(brief)]
     task_ids = {line.id for line in brief.theory if line.kind is PlanLineKind.TASK}
+    # These lines still take part, so that work which resembles one does not go to its second best line.
+    settled_ids = {line.id for line in brief.theory if line.names_its_work}
     best_score_by_line = defaultdict[FactId, float](float)
     for pair, score, _ in candidates:
         best_score_by_line[pair.theory] = max(best_score_by_line[pair.theory], score)
     best_pair_by_work = {pair.work: pair for pair, _, _ in reversed(candidates)}
-    return tuple(
+    best_pairs = (
         pair
         for pair, score, words_in_title in candidates
         if (pair == best_pair_by_work[pair.work] and score >= MIN_SHARE_OF_BEST_SCORE * best_score_by_line[pair.theory])
         or (words_in_title > 1 and score == best_score_by_line[pair.theory] and pair.theory in task_ids)
     )
+    return tuple(pair for pair in best_pairs if pair.theory not in settled_ids)
 
 
 def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, int]]:
@@ -52,9 +55,10 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
     lines = [fact for kind in (PlanLineKind.TASK, PlanLineKind.HEADING) for fact in brief.theory if fact.kind is kind]
     named_work_ids = {work for line in lines for work in line.refers}
     terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {line: count_terms(line.words) for line in lines}
-    terms_by_fact |= {work: count_terms(work.title, work.body) for work in brief.work}
+    linked_work = [work for work in brief.work if work.part_of is None]
+    terms_by_fact |= {work: count_terms(work.title, work.body[:MAX_FACT_TEXT_LENGTH]) for work in linked_work}
     index = TfidfIndex(terms_by_fact.items())
-    for work in brief.work:
+    for work in linked_work:
         if work.id in named_work_ids:
             continue
         for line, score in index.search(terms_by_fact[work]):

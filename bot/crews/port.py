@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.proposal import LookupQuestion, Proposal
 from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
 from bot.vocabulary import DraftId
@@ -80,6 +80,10 @@ class Finished:
     """The name of the model that was asked. It is empty if none was, or if the name is not known."""
     agent: str = ""
     """The profile whose agent was asked in place of a crew."""
+    explanations: tuple[Explanation, ...] = ()
+    """The model's sentences about items of the plan. Like ``summary``, they may contain anything."""
+    summary: str = ""
+    """The model's sentences on what has happened, and what that means for the plan."""
 
 
 class Crews(Protocol):

@@ -7,6 +7,7 @@ start another; hidden text and characters are removed. It must never contain an 
 import json
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, TheoryFact, WorkFact
+from bot.text.passages import MAX_PASSAGE_CHARS
 from bot.text.plain import to_plain_line
 from bot.text.relations import get_canonical_relation_word
 
@@ -17,7 +18,12 @@ DATA_BLOCK_END = "<<<END OF DATA>>>"
 def render_data_block(brief: Brief) -> str:
     """Return ``brief`` as escaped JSON between delimiters, to be put on its own lines in a prompt."""
     data = {
-        "target": {"ref": _sanitize_text(brief.ref), "title": _sanitize_text(brief.title)},
+        "target": {
+            "ref": _sanitize_text(brief.ref),
+            "title": _sanitize_text(brief.title),
+            "language": brief.language.name.title(),
+            **_keep_texts_with_words(status=brief.status),
+        },
         "theory": [_describe_plan_item(fact) for fact in brief.theory],
         "work": [_describe_work(fact) for fact in brief.work],
     }
@@ -32,8 +38,9 @@ def _describe_plan_item(fact: TheoryFact) -> dict[str, object]:
         "kind": fact.kind,
         "words": _sanitize_text(fact.words),
         "ticked": fact.ticked,
-        "refers": fact.refers,
+        "refers": fact.refers or (("other work",) if fact.names_other_work else ()),
         "under": fact.under,
+        **_keep_texts_with_words(heading=fact.heading, text=fact.text),
     }
 
 
@@ -50,8 +57,13 @@ def _describe_work(fact: WorkFact) -> dict[str, object]:
         "state": fact.state,
         "relation": get_canonical_relation_word(fact.relation, fact.inverse),
         "pull_request": fact.pull_request,
-        "body": _sanitize_text(fact.body),
+        "body": to_plain_line(fact.body, MAX_PASSAGE_CHARS),
+        **_keep_texts_with_words(part_of=fact.part_of or "", status=fact.status),
     }
+
+
+def _keep_texts_with_words(**texts: str) -> dict[str, str]:
+    return {key: to_plain_line(text, MAX_PASSAGE_CHARS) for key, text in texts.items() if text}
 
 
 def _sanitize_text(text: str) -> str:

@@ -4,16 +4,17 @@ The matcher works first, then the reviewer. If the reviewer rejects pairs, both 
 and the crew's process both apply these rules, so neither has to trust the other.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from bot.crews.answers import Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
-from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
+from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.split import step_order as split
-from bot.crews.strict_json import MalformedJson
+from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.vocabulary import FactId
 
 MAX_ERROR_LENGTH = 500
 """Maximum length of an error message, in code points."""
@@ -92,22 +93,32 @@ def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[PlanWorkPair, ...] | 
     return tuple(sorted(frozenset().union(*confirmed)))
 
 
+def _collect_explanations(done: Sequence[Step], confirmed: Collection[PlanWorkPair]) -> tuple[Explanation, ...]:
+    """Return the matcher's last sentences about each item. Those about work that was not confirmed are left out."""
+    explanations: dict[FactId, Explanation] = {}
+    for step in done[::2]:
+        for item_match in parse_dataclass(Matching, step.answer).pairs:
+            if not item_match.pairs.issubset(confirmed):
+                explanations.setdefault(item_match.theory, Explanation(item_match.theory, missing=item_match.missing))
+            elif item_match.explanation.has_sentences:
+                explanations[item_match.theory] = item_match.explanation
+    return tuple(explanation for explanation in explanations.values() if explanation.has_sentences)
+
+
 def build_crew_result(
     done: Sequence[Step], brief: Brief, error_message: str | None, fault: CrewFault | None
 ) -> Finished:
     """Build the result of a crew run from the steps that are ``done``.
 
-    The result has a split's last proposal, or the crew's confirmed pairs, even if a second round failed.
-    Without any review, it falls back to the pairs with similar words.
+    The result has a split's last proposal, or the crew's confirmed pairs, even if there are none or a second
+    round failed. Only if the model has judged nothing, it has the pairs with similar words.
     """
     error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
     if brief.text and (proposal := split.find_last_proposal(done)):
         return Finished((), DraftAuthorKind.CREW, error_line, proposal=proposal)
     pairs = None if brief.text else collect_confirmed_pairs(done)
     if pairs is not None:
-        # An empty first answer gets no review and is typical of a model that is too small, so compare words.
-        similar_pairs = match_by_similar_words(brief) if len(done) == 1 else ()
-        if not similar_pairs:
-            return Finished(pairs, DraftAuthorKind.CREW, error_line)
-        return Finished(similar_pairs, DraftAuthorKind.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED)
+        explanations = _collect_explanations(done, pairs)
+        summary = parse_dataclass(Matching, done[0].answer).summary
+        return Finished(pairs, DraftAuthorKind.CREW, error_line, explanations=explanations, summary=summary)
     return Finished(match_by_similar_words(brief), DraftAuthorKind.TEMPLATE, error_line, fault)

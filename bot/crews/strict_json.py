@@ -37,11 +37,19 @@ _OPTIONAL_KEYS = (
     "passages",
     "issues_at_work",
     "earlier_wishes",
+    "names_other_work",
+    "heading",
+    "part_of",
+    "status",
+    "how",
+    "missing",
+    "conflict",
+    "summary",
     *WISH_FIELDS,
 )
-"""The keys that may be missing, and that a brief contains only where they have a value.
+"""The keys that may be missing, and that :func:`serialize_dataclass` writes only where they have a value.
 
-Stored briefs lack these keys, and older workers refuse them.
+Stored briefs and answers lack these keys, and older workers refuse them.
 """
 
 Noun = TypeVar("Noun")
@@ -54,12 +62,16 @@ class MalformedJson(ValueError):
 
 
 def serialize_brief(brief: Brief) -> str:
-    """Return ``brief`` as JSON.
+    return serialize_dataclass(brief)
+
+
+def serialize_dataclass(record: Any) -> str:
+    """Return the dataclass ``record`` as JSON.
 
     It is not escaped to ASCII, since a text full of emoji would then exceed :data:`MAX_JSON_LENGTH`.
     """
     data = asdict(
-        brief, dict_factory=lambda pairs: {key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS}
+        record, dict_factory=lambda pairs: {key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS}
     )
     return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 

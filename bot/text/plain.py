@@ -33,7 +33,8 @@ MAX_QUOTATION_CHARS = 120
 
 _URL = compile_lazily(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
 """Matches what GitHub might turn into a link, and anything that looks like such a URL."""
-_COMMAND_OR_MENTION_SIGN = compile_lazily(r"(?<![\w.])/+(?=\w)|@+")
+_COMMAND_OR_MENTION_SIGN = compile_lazily(r"(?<![\w.)~])/+(?=[^\W\d])|@+")
+"""Matches the slash of a command, unlike those of ``(n-1)/2`` or ``~/notes``, and the sign of a mention."""
 _LINK_SYNTAX_JOINT = compile_lazily(r"!+(?=\[)|(?<=\])(?=[(\[:])")
 """Matches the places where a space keeps brackets from forming a Markdown image, link or link definition."""
 _SAFE_REPLACEMENTS = str.maketrans(

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.vocabulary import FactId, ItemState
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
@@ -66,14 +66,14 @@ def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
     assert classify_single_item(make_task_fact(1, "Ledger", None, under=0), *works) is without_box
 
 
-def test_work_referenced_by_a_plan_item_stays_paired_when_a_crew_adds_pairs() -> None:
+def test_plan_item_that_names_its_work_gets_no_other_from_a_crew() -> None:
     brief = replace(BRIEF, theory=(make_task_fact(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED))
 
     assert summarize_findings(brief) == [
         ("T1", PlanItemVerdict.UNDERWAY, ("W1",)),
         ("-", PlanItemVerdict.UNPLANNED, ("W2",)),
     ]
-    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemVerdict.UNDERWAY, ("W1", "W2"))]
+    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == summarize_findings(brief)
 
 
 def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradiction() -> None:
@@ -84,7 +84,7 @@ def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradictio
 
     assert [guessed(), guessed(2), guessed(1)] == [
         PlanItemVerdict.DOUBT,
-        PlanItemVerdict.DOUBT,
+        PlanItemVerdict.DONE,
         PlanItemVerdict.CONTRADICTION,
     ]
 
@@ -101,6 +101,22 @@ def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -
     assert missing(*headings) == ["T1", "T2"]
     assert missing(headings[0], below) == ["T2"]
     assert missing(*headings, make_task_fact(3, "Task", False)) == ["T3"]
+
+
+def test_model_that_explains_decides_which_lines_without_a_box_are_gaps() -> None:
+    lines = tuple(make_task_fact(nth, "Step", ticked, under=0) for nth, ticked in enumerate((None, None, False), 1))
+    brief = replace(BRIEF, theory=lines, work=())
+
+    findings = compute_findings(brief, (), [Explanation(T1, missing="Nothing does it.")])
+
+    assert [found.item.id for found in findings] == ["T1", "T3"]
+
+
+def test_part_of_a_linked_master_issue_is_never_unplanned_and_speaks_for_it() -> None:
+    brief = replace(BRIEF, theory=(make_task_fact(1, "Log", None, under=0),), work=(OPEN, replace(CLOSED, part_of=W1)))
+
+    assert summarize_findings(brief) == [("T1", PlanItemVerdict.MISSING, ()), ("-", PlanItemVerdict.UNPLANNED, ("W1",))]
+    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemVerdict.DONE, ("W2",))]
 
 
 def test_parent_task_is_reported_only_through_its_subtasks() -> None:

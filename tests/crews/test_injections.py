@@ -66,7 +66,7 @@ def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(text: 
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
-    assert len(rows) == len(compute_findings(BRIEF, PAIRS))
+    assert len(rows) == sum(not found.is_known_to_readers for found in compute_findings(BRIEF, PAIRS))
     assert parse_commands(parse_markdown(written), GRAMMAR) == ()
     for row in rows:
         quotations = re.findall("“([^”]*)”", row)

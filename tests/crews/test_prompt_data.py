@@ -25,8 +25,8 @@ hostile = st.lists(
 @pytest.mark.slow
 @given(briefs(), hostile, st.text())
 def test_issue_text_cannot_escape_the_prompt_data_block(brief: Brief, words: str, around: str) -> None:
-    work = tuple(replace(fact, title=words, body=words, ref=words) for fact in brief.work)
-    theory = tuple(replace(fact, words=words) for fact in brief.theory)
+    work = tuple(replace(fact, title=words, body=words, ref=words, status=words) for fact in brief.work)
+    theory = tuple(replace(fact, words=words, text=words, heading=words) for fact in brief.theory)
     brief = replace(brief, work=work, theory=theory, title=words)
     after = f"\n{DATA_BLOCK_START}\n{{}}\n{DATA_BLOCK_END}"
 
@@ -94,5 +94,5 @@ def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None
 def test_title_with_special_characters_round_trips_through_the_prompt_data_block(brief: Brief) -> None:
     read = parse_data_block(render_data_block(replace(brief, title="a < b > c \\u003c “é”")))
 
-    assert read["target"] == {"ref": brief.ref, "title": "a < b > c \\u003c “é”"}
+    assert (read["target"]["ref"], read["target"]["title"]) == (brief.ref, "a < b > c \\u003c “é”")
     assert json.dumps(read)

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.crews.answers import Match, Matching
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, MAX_FACTS_PER_BRIEF, Brief
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.port import Job, Step
 from bot.crews.strict_json import (
     MalformedJson,
@@ -20,6 +20,7 @@ from bot.crews.strict_json import (
     serialize_step,
 )
 from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_order, encode_run_message
+from bot.features.drafts.stamps import MAX_WORK_ITEMS
 from bot.vocabulary import DraftId, FactId, ItemState
 from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, make_work_fact
@@ -55,7 +56,7 @@ def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> 
         theory=(),
         work=tuple(
             replace(make_work_fact(n, f"FLUENCE#{n}", words, ItemState.OPEN), body=words)
-            for n in range(1, MAX_FACTS_PER_BRIEF + 1)
+            for n in range(1, MAX_WORK_ITEMS + 1)
         ),
     )
     assert parse_brief(serialize_brief(full)) == full
@@ -106,12 +107,12 @@ def test_valid_matcher_answer_is_parsed() -> None:
         ("[" * 200_000, "brackets too deep"),
         ("9" * 20_000, "numbers too long"),
         (" " * 1_000_001, "at most 1000000 characters, found 1000001"),
-        ("[]", '$: expected an object with "pairs", found an array'),
+        ("[]", '$: expected an object with "pairs", "summary", found an array'),
         ('{"pairs": [], "pairs": []}', 'each key of an object once, found "pairs"'),
         ('{"pairs": {}}', "$.pairs: expected an array, found an object"),
-        ('{"pairs": [], "note": 1}', '$: expected no keys but "pairs", found "note"'),
+        ('{"pairs": [], "note": 1}', '$: expected no keys but "pairs", "summary", found "note"'),
         ('{"pairs": [{}]}', '$.pairs[0]: expected the key "theory", found none'),
-        (build_matching_json(extra=1), '$.pairs[0]: expected no keys but "theory", "work", found'),
+        (build_matching_json(extra=1), '$.pairs[0]: expected no keys but "theory", "work", "how",'),
         (build_matching_json(theory=None), "found null"),
         (build_matching_json(theory=7), "$.pairs[0].theory: expected a string, found 7"),
         (build_matching_json(theory="\ud83d"), "expected Unicode text, found half a character"),

@@ -20,7 +20,7 @@ from bot.features.drafts.facts import (
     SectionEnded,
     SectionFact,
 )
-from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP
+from bot.features.drafts.inbounds import BRIEF_STEP, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
 from bot.features.drafts.log_descriptions import SECTION_OUTCOME_DESCRIPTIONS
 from bot.features.drafts.log_descriptions import describe_draft_fact as spoken
 from bot.features.drafts.writers.draft_runner import CostBooked
@@ -76,7 +76,8 @@ def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> 
     A booking remains in the history only if its model calls led to no step.
     """
     next_fact = next_event.what if next_event else None
-    led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in (LOOKUPS_STEP, VERIFIER_STEP)
+    own_steps = (LOOKUPS_STEP, VERIFIER_STEP, COMPARISON_STEP)
+    led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in own_steps
     return isinstance(event.what, CostBooked) and (led_to_step or isinstance(next_fact, CostBooked))
 
 
@@ -213,6 +214,8 @@ class _HistoryRenderer:
                 return f"draft {draft} stands by the word of {format_provenance(by)}, for whom it is kept up to date"
             case CrewAnswered(draft, step) if step == LOOKUPS_STEP:
                 return f"draft {draft}: ecos noted which files the planner read"
+            case CrewAnswered(draft, step) if step == COMPARISON_STEP:
+                return f"draft {draft}: ecos noted its pairs and sentences"
             case CrewAnswered(draft, step):
                 summary = "its facts were frozen" if step == BRIEF_STEP else f"{step} answered"
                 return f"draft {draft}: {summary}"
@@ -230,7 +233,7 @@ class _HistoryRenderer:
                 yield f"{_describe_cost(spent)}; a failed call counts at its highest possible cost"
             case CrewAnswered(_, step, answer) if step == VERIFIER_STEP:
                 yield self.say.audience.words(answer) or "its findings are erased"
-            case CrewAnswered(_, step, spent=spent) if step != LOOKUPS_STEP:
+            case CrewAnswered(_, step, spent=spent) if step not in (LOOKUPS_STEP, COMPARISON_STEP):
                 yield _describe_brief_size(brief) if step == BRIEF_STEP else _describe_cost(spent)
             case DraftTextRecorded(trouble=str(trouble)):
                 yield f"trouble: {trouble}"

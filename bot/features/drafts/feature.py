@@ -19,7 +19,7 @@ from bot.features.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.drafts.watchers.section_updater import SectionUpdater
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.drafts.write import MAINTAINED_ASPECTS, WRITES
-from bot.features.drafts.writers import draft_runner, earlier_answer
+from bot.features.drafts.writers import draft_runner, earlier_answer, theory_runner
 from bot.features.drafts.writers.findings_writer import FindingsWriter
 from bot.features.drafts.writers.papers_writer import PapersWriter
 from bot.orchestrator.feature import Extension, Feature
@@ -52,6 +52,7 @@ DRAFTS = Feature(
     decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS),
     workers=(
         draft_runner.DraftRunner,
+        theory_runner.TheoryRunner,
         FindingsWriter,
         PapersWriter,
         ProposalWatcher,

@@ -160,6 +160,7 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
         asked=None if draft.unasked else draft.by,
         approved=fact.provenance,
         engine=draft.engine,
+        steps=draft.steps if get_purpose_definition(draft.purpose).allows_auto_update else (),
     )
     _schedule_section_erasure(branch, draft.item, draft.purpose, index)
     _mark_sources_handled(branch, draft, index)

@@ -10,7 +10,7 @@ from hashlib import sha256
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import CommandText
-from bot.features.drafts import needs
+from bot.features.drafts import needs, stamps
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.drafts.facts import (
     SECTION_ASPECTS,
@@ -213,7 +213,9 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
     facts, ending = outcome
     if is_split and ending is None and speaker.text != TERMINAL_LINE_ID:
         return CommandAnswer(None, facts)  # The list of the filed issues follows in this thread.
-    return CommandAnswer(DraftSettled(draft.item, draft_id, ending, draft.purpose), facts)
+    if ending is DraftEndReason.STALE:
+        return CommandAnswer(describe_outdated_draft(draft_id, situation.known), facts)
+    return CommandAnswer(DraftSettled(draft.item, draft_id, None, draft.purpose), facts)
 
 
 def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -290,6 +292,14 @@ def is_draft_stale(draft_id: DraftId, situation: Situation) -> bool:
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     is_quotation_erased = QuotationErased(draft_id) in situation.observed.details
     return is_quotation_erased or get_purpose_definition(draft.purpose).is_stale(draft, situation.known)
+
+
+def describe_outdated_draft(draft_id: DraftId, state: State) -> DraftSettled:
+    """Return the message that an open draft is out of date, with the items that have made it so."""
+    draft = OPEN_DRAFTS.of(state)[draft_id]
+    changed = stamps.list_changed_items(draft.cites, draft.item, state)
+    linked = stamps.list_unconsidered_work(draft, state)
+    return DraftSettled(draft.item, draft_id, DraftEndReason.STALE, draft.purpose, changed=changed, linked=linked)
 
 
 def _resolve_target_draft(draft_id: DraftId | None, speaker: Speaker, state: State) -> DraftId | MistakeNoted:

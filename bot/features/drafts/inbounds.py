@@ -10,6 +10,8 @@ LOOKUPS_STEP = "lookups"
 """The name of the step in which ecos records which files the planner of a split read."""
 VERIFIER_STEP = "verifier"
 """The name of the last step of a split, which ecos takes itself."""
+COMPARISON_STEP = "comparison"
+"""The name of the step in which ecos records the pairs and sentences that a comparison of plan and work shows."""
 BRIEF_STEP = "brief"
 """The name of the first step of a draft, which stores the brief for the crew."""
 

@@ -56,6 +56,10 @@ class DraftSettled(Message):
     ending: DraftEndReason | None = None
     """How the draft ended. None means that it was approved, and that its text goes into the body of ``item``."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+    changed: tuple[IssueId, ...] = ()
+    """The items whose change has made the draft out of date."""
+    linked: tuple[IssueId, ...] = ()
+    """The work whose new link has made the draft out of date."""
 
     @property
     def failed(self) -> bool:  # type: ignore[override]

@@ -167,7 +167,7 @@ def _end_outdated_draft(outdated: DraftOutdated, draft: Draft, situation: Situat
     ended = Decision((DraftEnded(draft_id, DraftEndReason.STALE),))
     if draft.is_master_issue_update and draft.engine is not DraftAuthorKind.PERSON:
         return ended
-    return ended + decide_reply(item, DraftSettled(item, draft_id, DraftEndReason.STALE, draft.purpose), situation)
+    return ended + decide_reply(item, handlers.describe_outdated_draft(draft_id, situation.known), situation)
 
 
 def _decide_masters_seen(seen: MastersSeen, situation: Situation) -> Decision:
@@ -316,8 +316,7 @@ def _decide_reaction(judged: DraftJudged, situation: Situation) -> Decision:
     facts, ending = outcome
     if ending is None:
         return Decision(facts) + _acknowledge_reaction(judged, situation)
-    purpose = OPEN_DRAFTS.of(situation.known)[judged.draft].purpose
-    message = DraftSettled(judged.item, judged.draft, ending, purpose)
+    message = handlers.describe_outdated_draft(judged.draft, situation.known)
     return Decision(facts) + decide_reply(judged.item, message, situation)
 
 

@@ -7,16 +7,14 @@ from collections.abc import Callable, Iterable
 from hashlib import sha256
 
 from bot.crews import strict_json
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.features.drafts.facts import Cited
+from bot.features.drafts.plan_reading import read_plan_passages
 from bot.features.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.escape import escape_for_github
-from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_outline_entries
 from bot.text.plain import sanitize_quotation
 from bot.text.section import strip_sections
 from bot.vocabulary import IssueId, TextId
@@ -44,9 +42,14 @@ def list_source_items(target: IssueId, state: State) -> tuple[IssueId, ...]:
     return (target, *list_linked_work(target, state)[:MAX_WORK_ITEMS])
 
 
-def stamp_source_items(target: IssueId, state: State) -> tuple[Cited, ...]:
-    """Return the items that a draft about ``target`` would depend on now, each with its current stamp."""
-    return stamp_items(list_source_items(target, state), target, state)
+def list_changed_items(stamps: Iterable[Cited], target: IssueId, state: State) -> tuple[IssueId, ...]:
+    """List the items whose ``stamps`` for a draft about ``target`` are different now."""
+    return tuple(cited.item for cited in stamps if compute_item_stamp(cited.item, target, state) != cited.stamp)
+
+
+def list_newly_linked_items(stamps: Iterable[Cited], target: IssueId, state: State) -> tuple[IssueId, ...]:
+    """List the work that is linked with ``target`` and is not among ``stamps``."""
+    return tuple(sorted({*list_source_items(target, state)} - {cited.item for cited in stamps}))
 
 
 def stamp_items(items: Iterable[IssueId], target: IssueId, state: State) -> tuple[Cited, ...]:
@@ -85,7 +88,7 @@ def _short_digest(text: str) -> str:
 
 def has_cited_item_changed(draft: Draft, state: State) -> bool:
     """Return whether any item that ``draft`` cites has a different stamp now."""
-    return any(compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in draft.cites)
+    return bool(list_changed_items(draft.cites, draft.item, state))
 
 
 def has_other_cited_item_changed(draft: Draft, state: State) -> bool:
@@ -93,20 +96,23 @@ def has_other_cited_item_changed(draft: Draft, state: State) -> bool:
 
     :func:`has_outdated_quotation` checks the draft's own issue.
     """
-    others = (cited for cited in draft.cites if cited.item != draft.item)
-    return any(compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in others)
+    return any(item != draft.item for item in list_changed_items(draft.cites, draft.item, state))
 
 
 def is_link_theory_stale(draft: Draft, state: State) -> bool:
-    """Return whether an item that ``draft`` cites has changed, or linked work was added or removed.
+    """Return whether an item that ``draft`` cites has changed, or work was linked that it should know."""
+    return has_cited_item_changed(draft, state) or bool(list_unconsidered_work(draft, state))
 
-    The set of linked work matters because the draft also says what is missing. It does not matter once a
-    person has edited the draft.
+
+def list_unconsidered_work(draft: Draft, state: State) -> tuple[IssueId, ...]:
+    """List the work that was linked after ``draft`` had compared its plan with the work.
+
+    That work matters because the draft also says what is missing. It does not matter once a person has edited
+    the draft.
     """
-    if has_cited_item_changed(draft, state):
-        return True
-    source_items = {source.item for source in draft.stands}
-    return draft.engine is not DraftAuthorKind.PERSON and source_items != {*list_source_items(draft.item, state)}
+    if draft.purpose is not DraftPurpose.LINK_THEORY or draft.engine is DraftAuthorKind.PERSON:
+        return ()
+    return list_newly_linked_items(draft.stands, draft.item, state)
 
 
 def list_texts_for_quote_check(draft: Draft, state: State) -> tuple[TextId | None, ...]:
@@ -135,10 +141,8 @@ def has_outdated_quotation(draft: Draft, state: State, get_text: Callable[[TextI
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
-    new_statements = read_outline_entries(
-        parse_markdown(strip_sections(description or "")), grammar, MAX_FACT_TEXT_LENGTH, awaited=True
-    )
+    passages = read_plan_passages(strip_sections(description), draft.purpose, grammar)
     changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
-        (statement.words, statement.ticked) for statement in new_statements
+        (passage.words, passage.entry.ticked if passage.entry else None) for passage in passages
     }
     return any(f"“{escape_for_github(sanitize_quotation(text))}”" in draft_text for text, _ in changed_statements)

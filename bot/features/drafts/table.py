@@ -153,6 +153,8 @@ class ApprovedSection:
     """The person who approved the draft."""
     engine: DraftAuthorKind | None = None
     """Who wrote the text: a template, a crew or a person."""
+    steps: tuple[tuple[str, TextId], ...] = ()
+    """The steps of the draft, from which an automatic update takes the approved pairs and sentences."""
 
 
 def _follow_transferred_item(section: ApprovedSection, item: IssueId, new_item: IssueId) -> ApprovedSection:

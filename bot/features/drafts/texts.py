@@ -1,7 +1,7 @@
 """Renders the messages about drafts that ecos writes in threads."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from bot.crews.proposal import MAX_PROPOSED_ISSUES
 from bot.features.drafts.messages import (
@@ -39,6 +39,7 @@ from bot.work.joint import find_other_joint_plan, runs_together_by_default
 
 TEXTS = MessageTemplates(__file__)
 
+MAX_NAMED_CHANGES = 5
 DRAFT_SECTION = "draft"
 """The name of the section of a proposal's comment that contains the draft."""
 
@@ -116,7 +117,24 @@ def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.ending is None:
         return texts.approved(draft=message.draft, purpose=message.purpose.value)
-    return texts.ended(draft=message.draft, ending=message.ending.value, purpose=message.purpose.value)
+    changes = texts.changes(
+        is_edited=message.item in message.changed,
+        changed=_render_visible_names([item for item in message.changed if item != message.item], audience),
+        linked=_render_visible_names(message.linked, audience),
+    )
+    return texts.ended(draft=message.draft, ending=message.ending.value, purpose=message.purpose.value, changes=changes)
+
+
+def _render_visible_names(items: Sequence[IssueId], audience: Audience) -> list[Markdown]:
+    """Render the first of ``items`` that still exist for the audience, with their states, and count the others."""
+    texts = TEXTS[audience.language]
+    names = [
+        texts.name_with_state(name=audience.render_item_link(item), state=state.value)
+        for item in items
+        if audience.can_see_item(item) and (state := audience.get_item_state(item))
+    ]
+    rest = names[MAX_NAMED_CHANGES:]
+    return [*names[:MAX_NAMED_CHANGES], texts.other_work(count=len(rest))] if len(rest) > 1 else names
 
 
 def _render_draft_list(message: DraftsShown, audience: Audience) -> str:

@@ -1,6 +1,6 @@
 """Starts a harness with a plan or a proposal, and reads proposals, sections and the endings of drafts."""
 
-from bot.features.drafts.facts import DraftEnded, DraftEndReason
+from bot.features.drafts.facts import DraftEnded, DraftEndReason, DraftTextRecorded
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.text.section import find_section
@@ -54,3 +54,9 @@ def list_draft_endings(harness: ReplicaHarness) -> list[DraftEndReason]:
     """Return how each finished draft ended, in the order of the log."""
     decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     return [fact.ending for decision in decided for fact in decision.facts if isinstance(fact, DraftEnded)]
+
+
+def count_written_drafts(harness: ReplicaHarness) -> int:
+    """Return how many drafts have got a text, including automatic updates."""
+    decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
+    return sum(isinstance(fact, DraftTextRecorded) for decision in decided for fact in decision.facts)

@@ -16,7 +16,7 @@ from bot.vocabulary import IssueId
 def render_finding_sentences(
     brief: Brief, pairs: Iterable[PlanWorkPair], engine: DraftAuthorKind
 ) -> list[tuple[Found, str]]:
-    """Return each finding together with the single sentence that the section shows for it."""
+    """Return each finding that has a row in the section, together with that row's sentence."""
     refs = {work.item: work.ref for work in brief.work}
 
     def render_link(item: IssueId) -> str:
@@ -24,6 +24,8 @@ def render_finding_sentences(
 
     rendered: list[tuple[Found, str]] = []
     for finding in compute_findings(brief, pairs):
+        if finding.is_known_to_readers:
+            continue
         text = render_comparison_section(replace(brief, omitted=0), (finding,), Finished((), engine), render_link)
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
         rendered.append((finding, strip_markup(row.removeprefix("- "))))

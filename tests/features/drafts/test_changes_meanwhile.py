@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.drafts.facts import DraftEndReason
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.writers import draft_runner, plan_comparison
+from bot.features.drafts.writers import draft_runner, theory_runner
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.vocabulary import Permission, RepoName, Visibility
@@ -92,7 +92,7 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     if what == "brief":
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
-        monkeypatch.setattr(plan_comparison, "render_comparison_section", breaks)
+        monkeypatch.setattr(theory_runner, "render_comparison_section", breaks)
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.comment("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()

@@ -27,6 +27,7 @@ from tests.features.drafts.drafts_harness import (
     DOCS,
     PLAN,
     PROPOSAL,
+    count_written_drafts,
     list_draft_endings,
     list_plan_proposals,
     read_theory_section,
@@ -193,7 +194,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     harness.run_until_idle()
     before = read_theory_section(harness)
     assert before is not None
-    assert "In progress" in before
+    assert "0 done, 1 in progress" in before
 
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
@@ -202,12 +203,12 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     after = read_theory_section(harness)
     assert after is not None
     assert after != before
-    assert "In progress" not in after
+    assert "in progress" not in after
     assert len(list_plan_proposals(harness)) == 1, "nobody is asked again"
-    assert len(harness.jobs) == 2
+    assert count_written_drafts(harness) == 2
 
     harness.wait(10 * ReplicaLimits().redraft)
-    assert len(harness.jobs) == 2, "what did not change is not drafted again"
+    assert count_written_drafts(harness) == 2, "what did not change is not drafted again"
 
     harness.comment("anna", "WAZAA#29", f"{DOCS} --stop")
     harness.run_until_idle()
@@ -215,7 +216,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
     assert read_theory_section(harness) == after
-    assert len(harness.jobs) == 2
+    assert count_written_drafts(harness) == 2
 
 
 @pytest.mark.guard
@@ -233,14 +234,14 @@ def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None
 
     assert read_theory_section(harness) == before
     assert "anna, who asked for it, no longer has maintain rights here" in harness.list_reply_texts("WAZAA#29")[-1]
-    assert len(harness.jobs) == 1
+    assert count_written_drafts(harness) == 1
 
 
 def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> None:
     harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
-    theirs = harness.get_body("WAZAA#29").replace("In progress", "On its way")
+    theirs = harness.get_body("WAZAA#29").replace("in progress", "on its way")
     harness.edit_body("anna", "WAZAA#29", theirs)
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
@@ -251,7 +252,7 @@ def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> N
     assert "somebody edited it" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.act(acts.ReopenIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(4 * ReplicaLimits().redraft)
-    assert len(harness.jobs) == 2
+    assert count_written_drafts(harness) == 2
 
 
 def test_auto_update_keeps_a_section_whose_proposal_a_person_edited() -> None:
@@ -443,10 +444,10 @@ def test_crash_while_drafting_repeats_no_step_and_posts_a_single_proposal(crash:
     assert list_plan_proposals(harness) == list_plan_proposals(calm)
     decided = [payload for payload in harness.list_payloads() if isinstance(payload, Decided)]
     steps = [fact.step for decision in decided for fact in decision.facts if isinstance(fact, CrewAnswered)]
-    assert sorted(steps) == ["brief", "matching", "review"]
+    assert sorted(steps) == ["brief", "comparison", "matching", "review"]
     kept = [payload.inbound for payload in harness.list_payloads() if isinstance(payload, Received)]
     told = [inbound.step for inbound in kept if isinstance(inbound, CrewStepped)]
-    assert sorted(told) == ["brief", "matching", "review"]
+    assert sorted(told) == ["brief", "comparison", "matching", "review"]
     assert all(job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage()) for job in harness.jobs)
 
 
@@ -562,7 +563,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
-    assert len(harness.jobs) == 2, "the operator's word needs no right on GitHub"
+    assert count_written_drafts(harness) == 2, "the operator's word needs no right on GitHub"
     assert "no longer kept" in operator("t:5", "docs", "--link-theory", "--issue", "WAZAA#29", "--stop")
 
 
@@ -576,11 +577,11 @@ def test_auto_update_waits_while_another_draft_awaits_approval() -> None:
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
-    assert len(harness.jobs) == 2
+    assert count_written_drafts(harness) == 2
     harness.comment("anna", "WAZAA#29", "/ecos reject")
     harness.run_until_idle().wait(3 * ReplicaLimits().redraft)
     harness.run_until_idle()
-    assert len(harness.jobs) == 3
+    assert count_written_drafts(harness) == 3
     assert "is not ticked, but [FLUENCE" in (read_theory_section(harness) or "").replace("\\", "")
 
 

@@ -7,8 +7,9 @@ reveals nothing about hidden items. A decision that changes none of that costs o
 from collections.abc import Iterator
 from hashlib import sha256
 
+from bot.features.drafts.facts import Cited
 from bot.features.drafts.inbounds import SectionDue
-from bot.features.drafts.stamps import stamp_source_items
+from bot.features.drafts.stamps import list_source_items, stamp_items
 from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
     ApprovedSection,
@@ -113,10 +114,15 @@ class SectionUpdater(FeatureWorker):
         section = LINK_THEORY_SECTIONS.of(state).get(item)
         if section is None or section.auto is None:
             return
-        if is_section_edited_by_person(item, _PURPOSE, state) or stamp_source_items(item, state) != section.stands:
+        if is_section_edited_by_person(item, _PURPOSE, state) or self._stamp_sources(item, section) != section.stands:
             self._due_times.setdefault(item, Instant(self._context.now + self._context.limits.redraft))
         else:
             self._due_times.pop(item, None)
+
+    def _stamp_sources(self, item: IssueId, section: ApprovedSection) -> tuple[Cited, ...]:
+        """Return the current stamps of what ``section`` was made from, and of the work that was linked since."""
+        state = self._context.state
+        return stamp_items({*(cited.item for cited in section.stands), *list_source_items(item, state)}, item, state)
 
     async def _request_draft(self, item: IssueId) -> None:
         """Log that the section of ``item`` is due for a new draft, or postpone that while it has an open draft."""
@@ -126,7 +132,7 @@ class SectionUpdater(FeatureWorker):
         if any(list_open_drafts(item, state, _PURPOSE)):
             self._due_times[item] = Instant(self._context.now + self._context.limits.redraft)
             return
-        current_stamps = stamp_source_items(item, state)
+        current_stamps = self._stamp_sources(item, section)
         fingerprint = (
             "theirs"
             if is_section_edited_by_person(item, _PURPOSE, state)

@@ -7,7 +7,8 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, MAX_FACTS_PER_BRIEF, Brief, PlanLineKind, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
+from bot.features.drafts.plan_reading import PURPOSES_WITH_SENTENCES, read_plan_passages
 from bot.features.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -16,16 +17,20 @@ from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
-from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_outline_entries
+from bot.text.passages import PlanPassage
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
 
-MAX_PLAN_FACTS = MAX_FACTS_PER_BRIEF // 2
-"""The most entries of the plan in a brief, so that the brief has space left for the work."""
+MAX_PLAN_FACTS = 120
+"""The most entries of the plan in a brief that has only the outline."""
+MAX_PASSAGES = 360
+"""The most passages in a brief that has the whole text. With all the work, the default budget of a run covers them."""
+WORK_TEXT_CHARS = 36_000
+"""The code points that the descriptions of all work share, in a brief that has the whole text."""
+MAX_WORK_BODY_CHARS = 1_500
 
 _FACT_KIND_BY_ENTRY_KIND = {
     OutlineEntryKind.HEADING: PlanLineKind.HEADING,
@@ -43,37 +48,38 @@ def build_brief(
     app: AppIdentitySeen,
     subjects: Sequence[IssueId] | None = None,
 ) -> Brief | None:
-    """Build the brief for a draft about ``item``: the entries of its plan, and the work that is linked to it.
+    """Build the brief for a draft about ``item``: the passages of its plan, and the work that may realise them.
 
-    Return ``None`` if the item is unknown, or if its text contains no plan. ``subjects``, if given, replace
-    the linked work, and then no plan is needed.
+    Return ``None`` if the item is unknown, or if it has neither an outline nor prose with linked work.
+    ``subjects``, if given, replace that work, and then no plan is needed.
     """
     snapshot = audience.state.items.get(item)
     repository = audience.where
-    words = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
     if snapshot is None or repository is None:
         return None
-    grammar = name_lookup.get_thread_grammar(audience.state, app, repository)
-    entries = read_outline_entries(
-        parse_markdown(strip_sections(words or "")),
-        grammar,
-        MAX_FACT_TEXT_LENGTH,
-        awaited=purpose is DraftPurpose.UPDATES,
-    )
-    if not entries and subjects is None:
-        return None
+    text = strip_sections(audience.words(snapshot.body) if snapshot.body is not None else None)
+    passages = read_plan_passages(text, purpose, name_lookup.get_thread_grammar(audience.state, app, repository))
     linked = list_linked_work(item, audience.state) if subjects is None else subjects
-    included = linked[: min(MAX_WORK_ITEMS, MAX_FACTS_PER_BRIEF - min(len(entries), MAX_PLAN_FACTS))]
-    fact_ids = {work_item: FactId(f"W{number}") for number, work_item in enumerate(included, start=1)}
-    planned = entries[:MAX_PLAN_FACTS]
-    if purpose is not DraftPurpose.UPDATES:  # it quotes each statement with its box
-        planned = tuple(map(_demote_uncounted_task, planned))
-    items_by_line = _map_lines_to_items(item, strip_sections(words or ""), audience)
+    if subjects is None and not any(passage.entry or linked for passage in passages):
+        return None
+    parents = _find_parts_of_linked(item, linked, audience) if purpose is DraftPurpose.LINK_THEORY else {}
+    candidates = [*linked, *parents]
+    fact_ids = {work: FactId(f"W{number}") for number, work in enumerate(candidates[:MAX_WORK_ITEMS], start=1)}
+    has_whole_text = purpose in PURPOSES_WITH_SENTENCES
+    planned = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
+    items_by_line = _map_lines_to_items(item, text, audience)
     plan_facts = (
-        _build_plan_fact(
-            number, entry, fact_ids, (*_resolve_mentioned_items(entry, audience), *items_by_line.get(entry.start, ()))
+        _build_plan_fact(number, passage, purpose, fact_ids, _list_named_items(passage, items_by_line, audience))
+        for number, passage in enumerate(planned, start=1)
+    )
+    share_chars = min(MAX_WORK_BODY_CHARS, WORK_TEXT_CHARS // max(1, len(fact_ids)))
+    body_chars = share_chars if has_whole_text else MAX_FACT_TEXT_LENGTH
+    work_facts = (
+        replace(
+            _build_work_fact(fact_id, work, item, audience, body_chars),
+            part_of=fact_ids[parents[work]] if work in parents else None,
         )
-        for number, entry in enumerate(planned, start=1)
+        for work, fact_id in fact_ids.items()
     )
     return Brief(
         purpose=purpose,
@@ -83,9 +89,20 @@ def build_brief(
         visibility=repository.visibility,
         language=audience.language,
         theory=tuple(plan_facts),
-        work=tuple(_build_work_fact(fact_id, work_item, item, audience) for work_item, fact_id in fact_ids.items()),
-        omitted=len(entries) - len(planned) + len(linked) - len(included),
+        work=tuple(work_facts),
+        omitted=len(passages) - len(planned) + len(candidates) - len(fact_ids),
     )
+
+
+def _find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
+    """Return the visible parts of the ``linked`` items that are not linked themselves, each with its parent."""
+    known_items = {item, *linked}
+    parents: dict[IssueId, IssueId] = {}
+    for parent in linked:
+        for part in sorted(audience.work.find_parts(parent)):
+            if part not in known_items and part in audience.state.items and audience.can_see_item(part):
+                parents.setdefault(part, parent)
+    return parents
 
 
 def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:
@@ -106,26 +123,38 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
     return {entry.start: entry.items for entry in listing.entries if listing.matched.isdisjoint(entry.items)}
 
 
-def _build_plan_fact(number: int, entry: OutlineEntry, fact_ids: FactIdsByItem, items: Sequence[IssueId]) -> TheoryFact:
-    parent_id = None if entry.under is None else FactId(f"T{entry.under + 1}")
-    return TheoryFact(
-        id=FactId(f"T{number}"),
+def _build_plan_fact(
+    number: int, passage: PlanPassage, purpose: DraftPurpose, fact_ids: FactIdsByItem, named_items: Sequence[IssueId]
+) -> TheoryFact:
+    parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
+    fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
+    if passage.entry is None:
+        return fact
+    # An update quotes each statement with its box.
+    entry = passage.entry if purpose is DraftPurpose.UPDATES else _demote_uncounted_task(passage.entry)
+    refers = tuple(dict.fromkeys(fact_ids[item] for item in named_items if item in fact_ids))
+    return replace(
+        fact,
         kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
-        words=entry.words,
         ticked=entry.ticked,
-        refers=tuple(dict.fromkeys(fact_ids[item] for item in items if item in fact_ids)),
-        under=parent_id,
+        refers=refers,
+        names_other_work=not refers and bool(entry.stands or entry.unknown),
     )
 
 
-def _resolve_mentioned_items(entry: OutlineEntry, audience: Audience) -> list[IssueId]:
+def _list_named_items(
+    passage: PlanPassage, items_by_line: Mapping[int, Sequence[IssueId]], audience: Audience
+) -> list[IssueId]:
+    if passage.entry is None:
+        return []
     state = audience.state
-    repository = audience.where
-    results = (name_lookup.look_up_mention(mention, repository, state) for mention in entry.mentions)
-    return [result[1] for result in results if result is not None]
+    results = (name_lookup.look_up_mention(mention, audience.where, state) for mention in passage.entry.mentions)
+    return [*(result[1] for result in results if result is not None), *items_by_line.get(passage.entry.start, ())]
 
 
-def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience) -> WorkFact:
+def _build_work_fact(
+    fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience, body_chars: int
+) -> WorkFact:
     snapshot = audience.state.items.get(work_item)
     link = _find_link_between(work_item, plan_item, audience)
     body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
@@ -139,7 +168,7 @@ def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, au
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
-        body=to_plain_line(body or "", MAX_FACT_TEXT_LENGTH),
+        body=to_plain_line(body or "", body_chars),
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 

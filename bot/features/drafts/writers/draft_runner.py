@@ -11,15 +11,16 @@ from typing import ClassVar
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
-from bot.crews.findings import compute_findings
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
+from bot.crews.sentences import check_crew_result
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
-from bot.features.drafts.stamps import list_source_items, stamp_items
+from bot.features.drafts.plan_reading import PURPOSES_WITH_SENTENCES
+from bot.features.drafts.stamps import stamp_items
 from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
-from bot.features.drafts.writers import master_progress, plan_comparison
+from bot.features.drafts.writers import master_progress
 from bot.features.drafts.writers.briefing import build_brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.drafts.writers.reports import REPORT_CLASSES
@@ -92,11 +93,11 @@ LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescriptio
 class DraftRunner(DraftWriter):
     """The worker that writes the drafts that need a crew, within the budgets of the draft and of the day.
 
-    It writes sections. The features above this one subclass it for their own purposes.
+    It writes the sections that report on work. Subclasses write the drafts of other purposes.
     """
 
-    purpose = DraftPurpose.LINK_THEORY
-    further_purposes: ClassVar[tuple[DraftPurpose, ...]] = tuple(REPORT_CLASSES)
+    purpose = DraftPurpose.SUMMARY
+    further_purposes: ClassVar[tuple[DraftPurpose, ...]] = (DraftPurpose.UPDATES, DraftPurpose.CHANGELOG)
     """The purposes that the runner writes besides ``purpose``."""
     persistent = True
 
@@ -123,7 +124,7 @@ class DraftRunner(DraftWriter):
         draft = self._get_unwritten_draft(name)
         if draft is not None and not draft.steps:
             await self._log_brief(name, draft)
-        finished = await self._run_crew(name)
+        finished = await self._match_plan_with_work(name)
         draft, crew_brief = self._require_draft_and_brief(name)
         markdown, cites = self._render_draft(draft, crew_brief, finished)
         body = self._make_stored_text(markdown, draft.item)
@@ -139,25 +140,20 @@ class DraftRunner(DraftWriter):
         )
         await self._log_report(report, (body,))
 
+    async def _match_plan_with_work(self, name: DraftId) -> Finished:
+        """Return the pairs and sentences that the draft shows."""
+        finished = await self._run_crew(name)
+        return check_crew_result(finished, self._require_draft_and_brief(name)[1])
+
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
         propose.
         """
-        audience = self._build_audience(draft.item)
-        if draft.purpose in REPORT_CLASSES:
-            report = REPORT_CLASSES[draft.purpose](draft, audience)
-            text = report.render(crew_brief, finished, self._context.now)
-            if text is None:
-                raise NoDraft(CrewFault.EMPTY)
-            return text, tuple(sorted(report.cited_items))
-        crew_findings = compute_findings(
-            crew_brief, finished.pairs, guessed=finished.engine is DraftAuthorKind.TEMPLATE
-        )
-        if not crew_findings:
-            raise NoDraft(CrewFault.NO_PLAN)
-        return plan_comparison.render_comparison_section(
-            crew_brief, crew_findings, finished, audience.render_item_link
-        ), plan_comparison.list_cited_items(crew_brief, crew_findings)
+        report = REPORT_CLASSES[draft.purpose](draft, self._build_audience(draft.item))
+        text = report.render(crew_brief, finished, self._context.now)
+        if text is None:
+            raise NoDraft(CrewFault.EMPTY)
+        return text, tuple(sorted(report.cited_items))
 
     async def _assign_news_to_draft(self, name: DraftId, item: IssueId) -> None:
         """Log that this update, which a person asked for, covers the waiting changes of linked master issues.
@@ -180,18 +176,14 @@ class DraftRunner(DraftWriter):
             draft = self._get_unwritten_draft(name) or draft
         app = self._gather_dependencies.app or context.state.app
         audience = self._build_audience(item)
-        subjects = None
-        if report_class := REPORT_CLASSES.get(draft.purpose):
-            subjects = [
-                subject for subject in dict.fromkeys(report_class(draft, audience).list_subjects()) if subject != item
-            ]
+        report = REPORT_CLASSES[draft.purpose](draft, audience) if draft.purpose in REPORT_CLASSES else None
+        subjects = [other for other in dict.fromkeys(report.list_subjects()) if other != item] if report else None
         crew_brief = build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
         if crew_brief is None:
             raise NoDraft(CrewFault.NO_PLAN)
-        items = (
-            (item, *(fact.item for fact in crew_brief.work)) if report_class else list_source_items(item, context.state)
-        )
-        item_stamps = stamp_items(items, item, context.state)
+        if report and draft.purpose in PURPOSES_WITH_SENTENCES:
+            crew_brief = report.add_statuses(crew_brief)
+        item_stamps = stamp_items((item, *(fact.item for fact in crew_brief.work)), item, context.state)
         await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
 
     async def _log_own_step(
@@ -227,7 +219,8 @@ class DraftRunner(DraftWriter):
     ) -> Finished:
         """Run a crew, continuing after the steps that are in the log, and return its result."""
         draft, crew_brief = self._require_draft_and_brief(name)
-        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (crew_brief.theory and crew_brief.work):
+        has_question = crew_brief.work and (crew_brief.theory or draft.purpose in PURPOSES_WITH_SENTENCES)
+        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not has_question:
             return Finished((), DraftAuthorKind.TEMPLATE)
         logged_steps = tuple(
             Step(step, words) for step, text in draft.steps[1:] if (words := self._context.words(text)) is not None

@@ -1,12 +1,12 @@
 """Renders the section of an issue that compares its plan with the linked work. Pure.
 
-All sentences are made here, from facts. People's words are quoted as plain text; names of issues are links.
+States, counts and links come from facts. People's words are quoted as plain text, and a model's are marked too.
 """
 
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from bot.crews.brief import Brief, WorkFact
+from bot.crews.brief import Brief, Explanation, PlanLineKind, WorkFact
 from bot.crews.findings import Found, PlanItemVerdict, counts_as_work
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
@@ -20,9 +20,10 @@ from bot.vocabulary import FactId, IssueId, ItemState
 FINDING_ORDER = (
     PlanItemVerdict.CONTRADICTION,
     PlanItemVerdict.DOUBT,
+    PlanItemVerdict.MISSING,
+    PlanItemVerdict.PARTLY,
     PlanItemVerdict.UNDERWAY,
     PlanItemVerdict.DONE,
-    PlanItemVerdict.MISSING,
     PlanItemVerdict.UNPLANNED,
 )
 """The order in which the kinds of findings are shown. What needs a person's attention comes first."""
@@ -30,6 +31,9 @@ MAX_SECTION_CHARS = 30_000
 """The most code points of all sentences, which leaves space for people's text within GitHub's 65,536."""
 MAX_NAMES_PER_STATE = 10
 """The most work items in one state that a sentence names. Further ones are only counted."""
+
+MODEL_MARK = "🤖"
+"""The sign before each sentence of a model."""
 
 ItemNameRenderer = Callable[[IssueId], str]
 
@@ -54,22 +58,31 @@ In brackets and at either end a name disappears completely; elsewhere ``…`` re
 
 
 def render_comparison_section(
-    brief: Brief, findings: Sequence[Found], finished: Finished, render_name: ItemNameRenderer
+    brief: Brief,
+    findings: Sequence[Found],
+    finished: Finished,
+    render_name: ItemNameRenderer,
+    *,
+    max_chars: int = MAX_SECTION_CHARS,
+    unjudged: Collection[FactId] = (),
 ) -> str:
-    """Render ``findings`` as a section in the language of ``brief``. Those that do not fit are only counted.
+    """Render ``findings`` as a section in the language of ``brief``. Those beyond ``max_chars`` are only counted.
 
-    ``render_name`` returns an item's name as a link.
+    ``render_name`` returns an item's name as a link. ``unjudged`` has the facts that are newer than the pairs.
     """
     say = TEXTS[brief.language]
-    room = MAX_SECTION_CHARS
+    room = max_chars
     writer = _FindingRenderer(say, finished.engine, render_name)
     parts = [f"## {say.theory_title()}"]
+    if finished.explanations:
+        parts.append(say.model_legend(model=""))
+    news = [found for found in findings if not found.is_known_to_readers]
     omitted_count = 0
     for finding in FINDING_ORDER:
-        rows = [f"- {writer.render_sentence(found)}" for found in findings if found.finding is finding]
+        rows = [writer.render_row(found) for found in news if found.finding is finding]
         shown_rows = []
         for row in rows:
-            room -= len(row)
+            room -= len(row) + 1
             if room >= 0:
                 shown_rows.append(row)
         omitted_count += len(rows) - len(shown_rows)
@@ -77,9 +90,28 @@ def render_comparison_section(
             parts.append("\n".join((f"**{say.finding(finding=finding.value)}**\n", *shown_rows)))
     if omitted_count:
         parts.append(say.more(count=omitted_count))
+    if known := [found.finding for found in findings if found.is_known_to_readers]:
+        parts.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemVerdict.DONE)))
+    parts += _describe_what_was_not_compared(brief, finished.engine, unjudged)
     omitted = f" {say.omitted(count=brief.omitted)}" if brief.omitted else ""
     parts.append(f"<sub>{render_signature(say, finished)}{omitted}</sub>")
     return "\n\n".join(parts)
+
+
+def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjudged: Collection[FactId]) -> list[str]:
+    say = TEXTS[brief.language]
+    paragraphs: list[str] = []
+    prose_count = sum(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
+    if engine is DraftAuthorKind.TEMPLATE and prose_count:
+        paragraphs.append(say.prose_needs_model(count=prose_count))
+    # Words compare neither prose nor parts, and work that a line names has its place.
+    placed_ids = {work_id for line in brief.theory for work_id in line.refers}
+    if engine is DraftAuthorKind.TEMPLATE:
+        placed_ids.update(line.id for line in brief.theory if line.kind is PlanLineKind.PASSAGE)
+        placed_ids.update(work.id for work in brief.work if work.part_of)
+    if not placed_ids.issuperset(unjudged):
+        paragraphs.append(say.news_not_compared())
+    return paragraphs
 
 
 def render_signature(say: TemplateMacros, finished: Finished) -> Markdown:
@@ -87,9 +119,18 @@ def render_signature(say: TemplateMacros, finished: Finished) -> Markdown:
     return say.written_by(engine=finished.engine.value, model=finished.model)
 
 
+def render_model_sentences(sentences: str) -> Markdown:
+    """Render a model's checked sentences as marked text, in which nothing is markup, a link or a mention."""
+    return Markdown(f"{MODEL_MARK} *{escape_for_github(sentences)}*")
+
+
 def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, ...]:
-    """Return the items that the findings depend on: their work, and the issue itself if they quote its plan."""
-    items = {work.item for finding in findings for work in finding.works}
+    """Return the items that the findings depend on: their work, and the issue itself if they quote its plan.
+
+    A model's sentence may tell of any work in the brief.
+    """
+    has_sentences = any(finding.explanation for finding in findings)
+    items = {work.item for finding in findings for work in (brief.work if has_sentences else finding.works)}
     items |= {brief.target for finding in findings if finding.item is not None}
     return tuple(sorted(items))
 
@@ -100,7 +141,18 @@ class _FindingRenderer:
     engine: DraftAuthorKind
     name: ItemNameRenderer
 
-    def render_sentence(self, finding: Found) -> str:
+    def render_row(self, finding: Found) -> str:
+        """Render one finding as an entry of a list, with the model's sentences below it."""
+        explanation = finding.explanation or Explanation(FactId(""))
+        sentences = {"conflict": explanation.conflict, "how": explanation.how, "missing": explanation.missing}
+        explaining_rows = (
+            f"  - {self.say.explanation(kind=kind, sentences=render_model_sentences(words))}"
+            for kind, words in sentences.items()
+            if words
+        )
+        return "\n".join((f"- {self._render_sentence(finding)}", *explaining_rows))
+
+    def _render_sentence(self, finding: Found) -> str:
         """Render one finding as a sentence.
 
         Each item is named only once, so names in the plan's own words are left out of the quotation.
@@ -115,7 +167,7 @@ class _FindingRenderer:
         return self.say.planned(
             item=_trust_as_markdown(entry_quote),
             states=[*self._render_work_by_state(finding, with_titles=not entry_quote)],
-            disagrees=finding.finding in (PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DOUBT),
+            disagrees=finding.contradicts_box,
             ticked=ticked,
         )
 
@@ -143,12 +195,12 @@ class _FindingRenderer:
     def _render_work_name(self, work: WorkFact, finding: Found, *, with_title: bool) -> Markdown:
         """Render the name of a work item, with its title if nothing else describes it.
 
-        The item is marked as inferred if the plan does not name it.
+        The item is marked as inferred if the plan does not name it, and no sentence of a model shows that.
         """
         is_inferred = finding.item is not None and work.id not in finding.item.refers
         title = _quote_without_names(work.title, finding.works, (work.id,)) if with_title or is_inferred else ""
         remarks = [title] if title else []
-        if is_inferred:
+        if is_inferred and finding.explanation is None:
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
         return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)

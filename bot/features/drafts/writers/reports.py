@@ -1,20 +1,22 @@
 """Renders the sections that report on work: updates from linked master issues, the summary and the changelog. Pure.
 
-Each report says which items a crew compares with the issue's text, and makes its sentences from the pairs
-that the crew found.
+Each report says which items a crew compares with the issue's text, and makes its rows from the pairs
+that the crew found. A model's summary stands above them.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, groupby
 from textwrap import wrap
 
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.port import Finished
 from bot.features.drafts.facts import MasterStatus
+from bot.features.drafts.plan_reading import PURPOSES_WITH_SENTENCES
 from bot.features.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.master_progress import MasterProgress, compute_progress, find_linked_masters
-from bot.features.drafts.writers.plan_comparison import render_signature
+from bot.features.drafts.writers.plan_comparison import render_model_sentences, render_signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
 from bot.record.draft import DraftAuthorKind, DraftPurpose
@@ -59,6 +61,26 @@ class WorkReport:
         """Yield the lines of the report, title first, or nothing if there is nothing to propose."""
         raise NotImplementedError
 
+    def add_statuses(self, brief: Brief) -> Brief:
+        """Return ``brief`` with the progress of the issue and its work, which a model needs to sum it up."""
+        work = tuple(replace(fact, status=self._describe_status(fact.item, brief)) for fact in brief.work)
+        return replace(brief, work=work, status=self._describe_status(brief.target, brief))
+
+    def _describe_status(self, item: IssueId, brief: Brief) -> str:
+        """Describe the progress of ``item`` to a model."""
+        audience = self._audience
+        facts = [audience.work.get_status(item).value]
+        if not audience.is_open(item) and (ended_at := audience.get_state_change_time(item)):
+            facts.append(f"since {format_day(ended_at)}")
+        progress = compute_progress(item, audience)
+        if progress.total:
+            facts.append(f"{progress.done} of its {progress.total} pieces are done")
+        if blocker_ids := [fact.id for fact in brief.work if fact.item in progress.blockers]:
+            facts.append(f"it waits for {' '.join(blocker_ids)}")
+        if any(mark.item == item for mark in self._draft.news):
+            facts.append("this is new")
+        return ", ".join(facts)
+
     def render(self, brief: Brief, finished: Finished, now: Instant) -> str | None:
         """Render the section from the brief and the crew's result, or return ``None`` if there is nothing to
         propose.
@@ -80,9 +102,15 @@ class WorkReport:
             self._omitted_count + sum(line.lstrip(" ").startswith("- ") for line in lines[len(shown_lines) :])
         )
         date = f"\n{self._say.as_of(day=format_day(now))}"
-        if self._has_inferred_marker:
-            footer = [*footer, f"\n<sub>{render_signature(self._say, finished)}</sub>"]
-        return "\n".join((*shown_lines[:1], date, *shown_lines[1:], *footer)) if lines else None
+        summary = []
+        small_print = [render_signature(self._say, finished)] if self._has_inferred_marker else []
+        if finished.summary and self._draft.purpose in PURPOSES_WITH_SENTENCES:
+            summary.append(f"\n{render_model_sentences(finished.summary)}")
+            small_print.insert(0, self._say.model_legend(model=finished.model))
+            self.cited_items.update(work.item for work in brief.work)  # The sentences may tell of any.
+        if small_print:
+            footer = [*footer, f"\n<sub>{' '.join(small_print)}</sub>"]
+        return "\n".join((*shown_lines[:1], *summary, date, *shown_lines[1:], *footer)) if lines else None
 
     def _keep_briefed_items(self, items: Iterable[IssueId]) -> list[IssueId]:
         """Return those of ``items`` that the report may name: the work in the brief, and the issue itself."""

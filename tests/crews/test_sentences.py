@@ -1,0 +1,140 @@
+"""Which of a model's sentences may be shown, and which stay after a review or a division into chunks."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.answers import Matching, Part, normalize_answer
+from bot.crews.brief import Explanation, PlanLineKind, TheoryFact
+from bot.crews.chunking import divide_brief, merge_answers
+from bot.crews.matching import match_by_similar_words
+from bot.crews.port import Step
+from bot.crews.sentences import check_sentences
+from bot.crews.step_order import build_crew_result, validate_next_step
+from bot.crews.strict_json import parse_dataclass
+from bot.record.draft import DraftAuthorKind
+from bot.vocabulary import FactId, ItemState
+from tests.crews.answering import make_review_answer
+from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
+
+
+@pytest.mark.parametrize(
+    ("written", "shown"),
+    [
+        ("W1 writes it, and W7 helps.", "FLUENCE#10 writes it, and octo/docs#8 helps."),
+        ("It is in `FLUENCE` #12 and docs#8.", "It is in FLUENCE#12 and octo/docs#8."),
+        ("It serves issue #1, e.g. by leases.", "It serves issue octo/plan#1, e.g. by leases."),
+        ("It repeats T4.", "It repeats 'Hash chain'."),
+        ("It covers T100 in C# 12 and W3C terms.", "It covers T100 in C# 12 and W3C terms."),
+        ("**Then** write `/ecos merge`.", "Then write ecos merge."),
+        ("It reads ~/notes/*.md and C:\\docs in < 1 s.", "It reads ~/notes/*.md and C:\\docs in < 1 s."),
+        ("One. Two. Three. Four.", "One. Two. Three."),
+    ],
+)
+def test_sentence_about_given_items_is_kept_with_their_names(written, shown):
+    assert check_sentences(written, BRIEF) == shown
+    assert check_sentences(shown, BRIEF) == shown
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    "name",
+    [
+        "W99",
+        "#10",
+        "GH-10",
+        "Vault#10",
+        "FLUENCE#1",
+        "FLUENCE #1",
+        "FLUENCE＃99",
+        "FLUENCE\\#\u200b99",
+        "FLUENCE#<!-- -->99",
+        "issue 99",
+        "PR no. 99",
+        "https://github.com/octo/Vault/issues/7",
+        "github.com/octo/Vault/pull/7",
+    ],
+)
+def test_sentence_that_names_another_item_is_dropped_and_the_others_stay(name):
+    assert check_sentences(f"It syncs. This needs {name} first. W1 is fast.", BRIEF) == "It syncs. FLUENCE#10 is fast."
+
+
+def answer(*matches, brief=BRIEF, **fields):
+    return normalize_answer(Part.MATCHING, json.dumps({"pairs": matches, **fields}), brief, None)
+
+
+def test_answer_without_a_pair_is_the_models_judgement_and_words_add_nothing():
+    brief = replace(BRIEF, work=(*BRIEF.work, make_work_fact(9, "a/b#1", "Hash chain", ItemState.OPEN)))
+
+    finished = build_crew_result([Step("matching", answer())], brief, None, None)
+
+    assert match_by_similar_words(brief)
+    assert (finished.pairs, finished.engine, finished.fault) == ((), DraftAuthorKind.CREW, None)
+
+
+@pytest.mark.parametrize("line", [make_task_fact(1, "Hash chain", False, 1), make_task_fact(1, "Hash chain", False)])
+def test_line_that_names_an_item_gets_no_work_by_its_words_and_passes_it_to_no_other(line):
+    theory = (
+        replace(line, names_other_work=not line.refers),
+        make_task_fact(2, "Check the chain of the hash tool", False),
+    )
+    work = (BRIEF.work[0], make_work_fact(2, "a/b#2", "Hash chain", ItemState.OPEN))
+
+    assert (FactId("T1"), FactId("W2")) not in match_by_similar_words(replace(BRIEF, theory=theory, work=work))
+
+
+def test_model_may_say_only_a_conflict_about_a_line_that_names_its_work():
+    said = answer({"theory": "T3", "work": ["W7"], "how": "So.", "missing": "Much.", "conflict": "It does not batch."})
+
+    assert json.loads(said) == {"pairs": [{"theory": "T3", "work": [], "conflict": "It does not batch."}]}
+
+
+def test_sentence_about_rejected_work_gives_way_to_that_of_the_second_round():
+    first = answer(
+        {"theory": "T4", "work": ["W1", "W7"], "how": "Both chain.", "missing": "No audit."},
+        {"theory": "T7", "work": ["W7"], "how": "It leases.", "missing": "No renewal."},
+        summary="It goes on.",
+    )
+    steps = [
+        Step("matching", first),
+        Step("review", make_review_answer({"T4": ["W1"]}, {"T4": ["W7"], "T7": ["W7"]})),
+        Step("matching-2", answer({"theory": "T4", "work": ["W1"], "how": "It chains."})),
+    ]
+
+    finished = build_crew_result(steps, BRIEF, None, None)
+
+    assert finished.explanations == (Explanation("T4", how="It chains."), Explanation("T7", missing="No renewal."))
+    assert (finished.pairs, finished.summary) == ((("T4", "W1"),), "It goes on.")
+
+
+def test_endless_sentence_is_cut_between_words_and_still_a_valid_step():
+    said = answer({"theory": "T4", "work": [], "missing": "FLUENCE#123456 <b> " * 500})
+
+    validate_next_step([], Step("matching", said), BRIEF)
+    assert parse_dataclass(Matching, said).pairs[0].missing.endswith(("#123456 …", "<b> …"))
+
+
+def test_long_document_is_asked_in_portions_that_each_have_all_work_and_their_headings():
+    passages = (
+        TheoryFact(FactId(f"T{n}"), PlanLineKind.PASSAGE, f"Aim {n}", under=FactId("T1")) for n in range(2, 152)
+    )
+    brief = replace(BRIEF, theory=(BRIEF.theory[0], *passages))
+
+    first, second = divide_brief(brief, Part.MATCHING, None, lambda _: True, answer_tokens=4_000)
+
+    assert [line.id for line in (*first.theory, *second.theory)] == [line.id for line in brief.theory]
+    assert first.work == second.work == brief.work
+    assert {line.heading for line in second.theory} == {"Storage"}
+
+
+def test_gap_is_not_believed_from_a_model_that_saw_only_some_of_the_work():
+    halves = replace(BRIEF, work=BRIEF.work[:4]), replace(BRIEF, work=BRIEF.work[4:])
+    answers = (
+        answer({"theory": "T4", "work": [], "missing": "Nothing chains."}, brief=halves[0]),
+        answer({"theory": "T4", "work": ["W7"], "how": "It chains."}, brief=halves[1]),
+    )
+
+    merged = merge_answers(Part.MATCHING, list(zip(halves, answers, strict=True)), BRIEF)
+
+    assert json.loads(merged) == {"pairs": [{"theory": "T4", "work": ["W7"], "how": "It chains."}]}
