@@ -37,6 +37,8 @@ from bot.vocabulary import IssueRef
 
 POLICY_VARIABLE = "ECOS_ECOSYSTEM"
 START_ARGUMENTS = "serve --poll"
+UPDATES_HINT = "To get an update proposed when a linked master issue changes, set `propose_updates: true` in that file."
+"""The line that follows the path of a newly written policy, which has these updates off."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -270,6 +272,7 @@ def _build_json_result(
 
 def _render_next_steps(outcome: InitOutcome, exported: Mapping[str, str]) -> Iterator[str]:
     yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
+    yield UPDATES_HINT
     yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
     yield f"Start ecos {where}: `{format_program_invocation()} up`"

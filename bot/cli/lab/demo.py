@@ -5,6 +5,7 @@ This module only connects the parts and prints; the audit decides what is correc
 
 import asyncio
 import logging
+import math
 import time
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
@@ -64,6 +65,10 @@ Script = Plan | night.Night | together.Together | from_github.FromGitHub
 DEFAULT_PORT = 8029
 EXIT_INTERRUPTED = 130
 """The exit code if Ctrl-C ends the demo before the audit."""
+PROGRESS_LINES = 5
+"""The most lines that say how much of a story has been played."""
+LONG_SCENE_ACTS = 100
+"""A scene with this many acts is announced, since nothing else is printed until it ends."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -277,6 +282,7 @@ async def _play_and_audit(options: DemoOptions) -> int:
             failures = (*baseline_failures, *failures)
             if sabotage is not None and sabotage.victim is None:
                 failures = (*failures, f"{sabotage.name} found nothing to break in this story")
+            _print_to_stderr("Checking the result…")
             report = reckon(demo, story, folder, failures, baseline_projection)
             seconds = time.monotonic() - started_at
             render_report = report.as_json if wants_json() else report.as_table
@@ -360,6 +366,7 @@ async def _play_baseline(options: DemoOptions, story: Story, folder: Path) -> tu
     """
     if not options.needs_baseline:
         return None, ()
+    _print_to_stderr("The story is played twice: first without faults, to have a result to compare with.")
     variant = Variant(poll=options.poll, crews=options.crews)
     async with demo_run(story, folder, options.port, variant) as demo:
         failures = await _play_scenes(demo, tuple(as_written(story)))
@@ -374,7 +381,9 @@ async def _play_scenes(
     With ``has_faults``, an impossible act is returned as a failure and not raised, since the sabotage or the
     injected faults may be its cause, and not the story.
     """
+    started_at = time.monotonic()
     try:
+        _print_to_stderr("Importing the repositories…")
         await demo.rest()
         if team is not None:
             await team.gather(act for scene in scenes for act in scene)
@@ -382,18 +391,21 @@ async def _play_scenes(
             failures = await team.play()
             await _finish_group_fault(demo)
             return failures
-        cast = Cast(demo, lambda line: _print_to_stderr(f"    {line}"))
+        _print_to_stderr("Playing the story…")
+        cast = Cast(demo, _print_to_stderr)
+        reported_scenes = {math.ceil(len(scenes) * line / PROGRESS_LINES) for line in range(1, PROGRESS_LINES + 1)}
         for number, scene in enumerate(scenes, start=1):
-            started_at = time.monotonic()
             if demo.chaos is not None:
                 demo.chaos.enter(number)
             if number == (len(scenes) + 1) // 2:
                 await _arm_group_fault(demo)
+            if len(scene) >= LONG_SCENE_ACTS:
+                _print_to_stderr(f"{len(scene)} acts happen at once, which takes a while…")
             for act in scene:
                 await cast.perform(act)
             await demo.rest()
-            position = f"{number:>{len(str(len(scenes)))}}/{len(scenes)}"
-            _print_to_stderr(f"{position}  {_describe_scene(scene):<36} {time.monotonic() - started_at:5.2f} s")
+            if number in reported_scenes:
+                _print_to_stderr(f"{number / len(scenes):5.0%} after {time.monotonic() - started_at:.0f} s")
         await _finish_group_fault(demo)
     except (Outage, BrokenInvariant, Misconfigured, apsw.Error) as error:
         return (str(error),)
@@ -415,12 +427,6 @@ async def _finish_group_fault(demo: DemoRun) -> None:
     if demo.group is not None:
         await demo.group.finish()
         await demo.rest()
-
-
-def _describe_scene(scene: Scene) -> str:
-    first_act = scene[0]
-    other_count = len(scene) - 1
-    return f"{first_act.by}: {first_act.verb} {first_act.subject}" + (f" and {other_count} more" if other_count else "")
 
 
 async def _run_until_stopped(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:

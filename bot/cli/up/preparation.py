@@ -87,7 +87,7 @@ def _choose_notify_settings(terminal: Terminal, notify: bool | None, *, may_ask:
 
 
 def _run_init_steps(terminal: Terminal, options: Options) -> None:
-    from bot.cli.init.command import set_up_installation  # noqa: PLC0415
+    from bot.cli.init.command import UPDATES_HINT, set_up_installation  # noqa: PLC0415
 
     folder = get_data_dir(terminal.environment)
     if options.file is None and not terminal.load_settings().get("ECOS_ECOSYSTEM"):
@@ -97,6 +97,7 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         options = replace(options, file=Path(terminal.load_settings()["ECOS_ECOSYSTEM"]))
     outcome = set_up_installation(terminal, options)
     print_safe_text(f"Your choices are in {outcome.file}")
+    print_safe_text(UPDATES_HINT)
     for warning in outcome.warnings:
         print_safe_text(f"Now {warning}.")
     if not outcome.answers.adopted:

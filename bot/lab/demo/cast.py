@@ -75,13 +75,13 @@ class Cast:
         for kind, text in act.fields["notes"]:
             await self._write(agent, item, kind, text)
         if act.fields.get("dies"):
-            self.tell(f"{agent} dies, and ecos is not told")
+            self.tell(f"The agent {agent} dies, and ecos is not told.")
 
     async def _take_over(self, agent: str, item: str) -> None:
         """Finish the open tasks, and report them with the newest note. Every text comes from the session."""
         seen = await self._retried(partial(self._call, agent, "session_join", session=item))
         hints = [f"the note of {one['by']}: {one['text']}" for one in seen["notes"][:1]]
-        self.tell(" and reads ".join((f"{agent} joins", *hints)))
+        self.tell(" and reads ".join((f"The agent {agent} takes over", *hints)))
         for task in seen["tasks"]:
             if task["status"] != "done":
                 await self._write(agent, item, "done", task["text"])
@@ -101,7 +101,6 @@ class Cast:
 
         self.stage.clock.leap(Instant(self.stage.clock() + 1_000))
         await self._retried(once)
-        self.tell(f"{agent} writes {kind}: {text}")
 
     async def _token(self, agent: str) -> str:
         if find_agent_by_name(agent, self.stage.run.bot.state) is None:

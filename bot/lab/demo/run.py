@@ -24,9 +24,9 @@ from bot.config.folder import find_ledger_to_read
 from bot.config.policy import parse_policy
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings
-from bot.crews.settings import CrewSettings
+from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.features.claims.expiry import find_next_deadline
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.drafts.table import OPEN_DRAFTS, DraftStage, compute_draft_progress
 from bot.github.app_permissions import MERGE_PERMISSIONS
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
@@ -60,6 +60,8 @@ SILENCE_S = 0.2
 """Seconds after which the sandbox ends a call that gets no answer."""
 STILL_S = 60.0
 """Seconds without any progress after which the play says what it waits for."""
+MODEL_NOTICE_S = 1.0
+"""Seconds without any progress after which the play says that it waits for the model, if it does."""
 PORTS_TRIED = 50
 LATE_LISTING = Duration(15_000)
 """The most by which a delivery is listed late under chaos. Up to three looks of the bot pass over it."""
@@ -87,6 +89,11 @@ class DemoRun:
     def run(self) -> Running:
         """The bot since its last start."""
         return self.bot.run
+
+    @property
+    def has_model(self) -> bool:
+        crews = self.bot.settings.crews
+        return crews is not None and crews.model.name != EXTRACTIVE
 
     @property
     def group(self) -> CrashableGroup | PbftGroup | None:
@@ -126,6 +133,7 @@ class DemoRun:
     async def rest(self) -> None:
         """Wait until everything that was started has ended. Raises the error that ended the bot."""
         seen, since = self._progress(), time.monotonic()
+        last_notice = ""
         while not (rests := at_rest(self.bot, self.box)) or self._goes_on():
             if asleep(self.bot, self.box):
                 self._hurry(rests=rests)
@@ -135,7 +143,11 @@ class DemoRun:
                 seen, since = self._progress(), time.monotonic()
             elif time.monotonic() > since + STILL_S:
                 since = time.monotonic()
-                click.echo(self._still(), err=True)
+                click.echo(self._describe_model_wait() or self._still(), err=True)
+            elif time.monotonic() > since + MODEL_NOTICE_S and (notice := self._describe_model_wait()):
+                if notice != last_notice:
+                    click.echo(notice, err=True)
+                last_notice = notice
 
     def open(self) -> str:
         """Follow real time, for visitors. Returns the text that invites them."""
@@ -172,6 +184,18 @@ class DemoRun:
 
     def _progress(self) -> tuple[int, int]:
         return self.run.bot.state.applied_index, len(self.world.journal)
+
+    def _describe_model_wait(self) -> str:
+        """Say which draft waits for CrewAI or the model. The text is empty if none does."""
+        drafts = OPEN_DRAFTS.of(self.run.bot.state).values()
+        draft = next((draft for draft in drafts if draft.body is None), None)
+        if draft is None or not self.has_model:
+            return ""
+        name = f"{self.world.store.repositories[draft.item.repo].name}#{draft.item.number}"
+        progress = compute_draft_progress(draft)
+        if progress.stage is DraftStage.STARTING:
+            return f"Waiting for CrewAI to start, for a draft in {name}…"
+        return f"Waiting for the model, for a draft in {name} (call {progress.calls})…"
 
     def _still(self) -> str:
         state = self.run.bot.state

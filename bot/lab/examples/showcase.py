@@ -39,6 +39,11 @@ NO_GIT = (
     "No agents work in this demo, because that needs git {}.{} or newer on the PATH.\n"
     "Install git and start the demo again, to take a plan from a sentence to its merge.\n"
 ).format(*OLDEST_GIT)
+WITH_MODEL = "  Your model reads the prose, and says how it is realised and what is missing.\n"
+WITHOUT_MODEL = (
+    "  This compares only tasks. A model also reads the prose, and says how it is\n"
+    "  realised and what is missing. Start with ECOS_LLM: docs/reference/models.md.\n"
+)
 
 
 def invitation(stage: DemoRun) -> str:
@@ -60,10 +65,10 @@ def invitation(stage: DemoRun) -> str:
         "More to try, with the commands in another terminal:\n"
         f"{batch if stage.git else ''}"
         f"- Comment /ecos ready or /ecos help on WAZAA#29: {url}/{PLAN.name}\n"
-        "- Draft which work does which part of that plan:\n"
+        "- Close the master issue FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
+        "- Draft which work realises the theory in WAZAA#29:\n"
         f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"
-        "  That needs no model, and compares words. For CrewAI, install the extra `crew`\n"
-        "  and start the demo with ECOS_LLM set: see docs/reference/models.md.\n\n"
+        f"{WITH_MODEL if stage.has_model else WITHOUT_MODEL}\n"
         + "".join(f"{stop.title}: {url}/{stop.name}\n" for stop in (GATE, DRAFT))
         + f"{DASHBOARD.title}: {stage.run.dashboard}\n\n"
         "GitHub is simulated, at 6 November 2025. Issues are invented, agents scripted."

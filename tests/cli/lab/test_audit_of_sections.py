@@ -151,7 +151,7 @@ def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
         (expecting("section", on="docs#8", contains="attic"), "there stands '## Plan and"),
         (expecting("section", on="docs#8", lacks="Rivers"), "there stands '## Plan and"),
         (expecting("no-section", on="docs#8"), "there stood '## Plan and"),
-        (expecting("no-section", on="docs#8", contains="is still open"), "there stood '## Plan and"),
+        (expecting("no-section", on="docs#8", contains="1 in progress"), "there stood '## Plan and"),
         (expecting("no-text", **{"in": "public"}, contains="No work identified"), "octo/docs#8 read"),
     ],
 )
@@ -195,5 +195,5 @@ def test_run_comparison_ignores_draft_ids_but_detects_changed_proposal_text(
     played.rewrite(renamed)
     assert differences(projected(drafted), projected(played)) == ()
 
-    played.rewrite(lambda lines: json.loads(json.dumps(lines).replace("Boats, in", "Ships, in")))
+    played.rewrite(lambda lines: json.loads(json.dumps(lines).replace("Rivers", "Lakes")))
     assert "comment" in kinds(differences(projected(drafted), projected(played)))

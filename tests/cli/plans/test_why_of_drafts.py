@@ -51,7 +51,8 @@ def test_why_command_traces_draft_from_request_to_its_replacement(drafted: Playe
     assert in_order(
         told,
         "anna (admin rights) has link-theory of docs#8 drafted, to be kept up to date",
-        "its facts were frozen\n    2 of the plan and 1 of work",
+        "its facts were frozen\n    3 of the plan and 1 of work",
+        "ecos noted its pairs and sentences",
         f"drafted {kept.draft}, resting on 2 items",
         f"anna (admin rights) approved draft {kept.draft}\n    in thumb:",
         f"draft {kept.draft}: the section stands in the body; GitHub answered 200",

@@ -95,6 +95,7 @@ def test_init_asks_three_questions_and_repeats_question_after_invalid_answer(
     assert "The list has no row 7" in told.out
     assert "octo/api#7 is no issue" in told.out
     assert told.out.index("`ecos up`") < told.out.index("`ecos serve --poll`")
+    assert told.out.count("set `propose_updates: true`") == 1
     policy = read_policy(FILE)
     assert (policy.masters, policy.adopted) == ((IssueRef(WEB, 3), IssueRef(API, 1)), ("octo",))
 

@@ -56,8 +56,8 @@ PLAN = {
     ),
     "ecos docs --link-theory --issue WAZAA#29 --auto-update": (
         r"\ADrafting `(\w{8})`.*kept up to date[\s\S]*`ecos approve \1`",
-        r"^Done\n\n- “.*”: \w+#\d+ is closed",
-        r"^In progress$",
+        r"^Plan and work disagree\n\n- “.*” is not ticked, but \w+#\d+ is closed",
+        r"^28 lines name their own work and agree with it: 17 done, 11 in progress\.$",
     ),
     "ecos research --papers-sync --domain multi-agent-systems": (
         r"^- Found: `The Byzantine Generals Problem`",
@@ -119,6 +119,21 @@ def test_opening_of_the_demo_fits_one_screen(beside: Beside) -> None:
 
     assert len(lines) < 24
     assert max(len(re.sub(r"^ +\S*ecos ", "    ecos ", line)) for line in lines) <= 80
+
+
+def test_draft_of_the_demo_theory_has_no_false_pair_and_says_what_a_model_would_add(beside: Beside) -> None:
+    opening = (beside.folder.parent / "demo.txt").read_text()
+
+    draft = beside.run(require_match(r"ecos docs --link-theory .*", opening)).stdout
+
+    assert re.findall(r"(?m)^- (.*)", draft) == [
+        "“Consensus under 1 s with five agents” is not ticked, but Benchmarks#2 is closed.",
+        "“Resolve conflicts in under 2 s on average”",
+        "Consensus#9 (“A waking laptop forces a new election”) is still open.",
+        "Sessions#11 (“The last note is lost after a power cut”) is closed.",
+    ]
+    assert int(require_match(r"A language model would also read the prose \((\d+) passages\)", draft)) > 20
+    require_match(r"A model also reads the prose.*\n.*ECOS_LLM", opening)
 
 
 def list_documented_commands(*pages: str) -> list[str]:

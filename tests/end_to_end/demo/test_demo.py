@@ -6,12 +6,14 @@ import shlex
 import signal
 import subprocess
 import sys
-from itertools import islice, takewhile
+from itertools import groupby, islice, takewhile
 from pathlib import Path
 
 import httpx
 import pytest
 
+from bot.config.crews import find_crew_python
+from tests.crews.provider import Provider
 from tests.end_to_end.demo.demo_harness import (
     DRAFTS_STORY,
     SMALL_STORY,
@@ -107,13 +109,31 @@ def test_demo_drafts_without_a_model_when_crewai_is_not_installed(tmp_path: Path
 
 
 @pytest.mark.long
+@pytest.mark.skipif(not find_crew_python().exists(), reason="no crew environment: make setup")
+def test_demo_says_that_it_waits_for_crewai_and_then_for_a_slow_model(monkeypatch: pytest.MonkeyPatch) -> None:
+    with Provider() as provider:
+        provider.behaviour = provider.hang
+        for name, value in provider.environment.items():
+            monkeypatch.setenv(name, value)
+        with start_demo("--once", "--port", "0", "--story", DRAFTS_STORY) as process:
+            assert process.stderr is not None
+            notices = (line for line in process.stderr if line.startswith(("Waiting", "nothing has happened")))
+            first_notices = [*islice((notice for notice, _ in groupby(notices)), 2)]
+
+    assert first_notices == [
+        "Waiting for CrewAI to start, for a draft in docs#8…\n",
+        "Waiting for the model, for a draft in docs#8 (call 1)…\n",
+    ]
+
+
+@pytest.mark.long
 def test_first_demo_story_has_at_least_a_third_negative_expectations() -> None:
     ended = run_demo("--once", "--story", "first")
 
     told = re.search(r"passed: (\d+) expectations \((\d+) of them negative\)", ended.stdout)
     assert told, ended.stdout + ended.stderr
     assert int(told[2]) * 3 >= int(told[1]) > 40
-    assert ended.stderr.count(" s\n") == 30, "one line an act"
+    assert re.findall(r"(\d+)% after \d+ s\n", ended.stderr) == ["20", "40", "60", "80", "100"]
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,6 @@
 """``ecos demo --replicas``: the leader dies, and the result is the same."""
 
+import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -29,6 +30,19 @@ def test_replicated_demo_loses_and_duplicates_nothing_when_the_leader_is_killed(
     assert parse_demo_report(ended).keys() >= FIELDS
     assert ended.returncode == 0
     assert "Traceback" not in ended.stderr
+
+
+@pytest.mark.long
+def test_replicated_demo_prints_its_stages_and_the_change_of_leader_in_a_few_lines() -> None:
+    ended = run_demo("--replicas", "3", "--once", "--story", "first")
+
+    stages = (
+        r"Importing the repositories…\nPlaying the story…\n +20% .*"
+        r"The leader \w is killed\.\n.*Replica \w leads now\.\n.*100% .*Checking the result…\n"
+    )
+    assert re.search(stages, ended.stderr, re.DOTALL), ended.stderr
+    assert len(ended.stderr.splitlines()) < 15
+    assert ended.returncode == 0
 
 
 def test_demo_rejects_chaos_with_several_replicas() -> None:

@@ -2,6 +2,7 @@
 
 import re
 import signal
+from time import sleep
 
 import httpx
 import pytest
@@ -45,6 +46,23 @@ def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard
         shown.process.send_signal(signal.SIGINT)
         assert shown.process.communicate() == ("", "")
         assert shown.process.returncode == 0
+
+
+@pytest.mark.long
+def test_closing_the_master_issue_suggested_by_the_demo_proposes_an_update() -> None:
+    with run_demo() as shown:
+        shown.wait()
+        plan, _ = shown.opened(shown.addresses[1])
+        assert "Close the master issue FLUENCE#20" in shown.printed
+        assert "Updates from linked master issues" not in shown.visitor.get(plan).text
+
+        linked_master = plan.replace("WAZAA/issues/29", "FLUENCE/issues/20")
+        shown.visitor.post(linked_master, data={"as": "gerivdb", "do": "close"}).raise_for_status()
+
+        while "Updates from linked master issues" not in (page := shown.visitor.get(plan).text):
+            assert shown.process.poll() is None
+            sleep(0.2)
+        assert re.search(r"FLUENCE#20</a>.* is now <strong>closed</strong>", page)
 
 
 def test_showcase_story_has_22_repositories_and_about_150_distinct_items() -> None:

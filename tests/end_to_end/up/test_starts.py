@@ -31,6 +31,7 @@ async def test_first_ecos_up_asks_three_questions_and_opens_a_tested_pull_reques
     assert "can read all your files" in before_choice
     assert "Without a label" not in up.output
     assert len(re.findall(r"\? \[", up.output)) == 3
+    assert up.output.count("set `propose_updates: true`") == 1
     assert (laptop.folder / "made").read_text() == "test\n"
     files = [path for path in (laptop.folder / "home").rglob("*") if path.is_file()]
     assert not [path for path in files if KEY.encode() in path.read_bytes()]
@@ -39,6 +40,7 @@ async def test_first_ecos_up_asks_three_questions_and_opens_a_tested_pull_reques
     async with laptop.up("--yes") as up:
         await up.says("No agent works on issues")
         await up.says("the model's key")
+    assert "propose_updates" not in up.output
     async with laptop.up(answers=[]) as up:
         await up.says("opened noor/app#")
 

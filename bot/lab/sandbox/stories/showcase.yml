@@ -1,5 +1,7 @@
 # What `ecos demo` shows: ECOSYSTEM-1, five months of work in 22 repositories, and the first four days with ecos.
 # All issues are invented. bot/lab/examples/showcase.py names the pages to visit.
+# The theory in WAZAA#29 leaves something for a model to find: parts of the linked master issues realise requirements 1 to 4,
+# the work contradicts 5, and nothing does 6.
 name: showcase
 
 ecosystem:
@@ -17,12 +19,35 @@ ecosystem:
           body: |
             Four agents work on the 22 repositories of ECOSYSTEM-1. They need to agree on who does what, remember what they learned, and go on when one of them fails.
 
-            ## Design
+            ## Theory
 
-            - **Agreement:** Raft for decisions, gossip for notifications. PBFT only if we ever run agents that we do not trust.
-            - **Messages:** requests with a 5 s timeout and three retries; events and queues in Redis.
-            - **Sessions:** a list of events in three copies, merged with a CRDT.
-            - **Teams:** CrewAI crews, chosen by skills, with tasks assigned by the Hungarian algorithm.
+            No agent sees the whole system, and any of them can vanish in the middle of a sentence. So order cannot come from a boss. It has to come from a few rules that each agent follows alone.
+
+            A decision exists once most agents have written it down. Two majorities always overlap, so whoever speaks for the group next has heard of everything that was settled before. That is Raft. We would need PBFT only for agents that lie, and ours only crash.
+
+            News is cheaper than a decision, because nobody has to agree on it. Each agent tells a few neighbours, who tell a few more, and soon everybody knows. Silence is news too: a peer that has been quiet for too long counts as gone.
+
+            What the group remembers is its history, not its latest state. Whoever has the history can go back to any moment. Two agents that wrote while they were apart end up with the same notes, in whichever order they hear of each other.
+
+            A good team is not the best agents, but those who make up for each other's weaknesses. When a member drops out, the others close ranks and go on.
+
+            ## Requirements
+
+            1. Two agents never change the same repository at the same time.
+            2. A change that spans repositories lands everywhere or nowhere.
+            3. An agent proves who it is before another one listens to it.
+            4. No agent can spend without limit.
+            5. Agents get their work by bidding for it, and never from a central planner.
+            6. When two agents reach opposite conclusions, a third one hears both and settles it.
+
+            ## Aims
+
+            | What | Aim |
+            |---|---|
+            | A decision among five agents | under 1 s |
+            | A message, at the 99th percentile | under 100 ms |
+            | A note reaches the other repositories | under 500 ms |
+            | Time that an agent spends working | over 80 % |
 
             ## Plan
 
@@ -1269,7 +1294,7 @@ policy:
     - gerivdb/Extension#1
   checks: {default: advise, gerivdb/KIVA: gate}
   trust_same_readers: true
-  propose_updates: false
+  propose_updates: false  # until the last day, so that loading the earlier days waits for no model
   merge: true
   agents:
     wazaa:
@@ -1335,7 +1360,12 @@ acts:
       Depends-On: FLUENCE#47
       Depends-On: Protocols#9
 
-  # Thursday: today.
+  # Thursday: today. Updates are turned on for all five master issues.
+  - {at: 2025-11-06T08:00:00Z, by: gerivdb, write: WAZAA, path: .github/ecos.yml, body: "propose_updates: true"}
+  - {at: 2025-11-06T08:01:00Z, by: gerivdb, write: ECOYSTEM, path: .github/ecos.yml, body: "propose_updates: true"}
+  - {at: 2025-11-06T08:02:00Z, by: gerivdb, write: FLUENCE, path: .github/ecos.yml, body: "propose_updates: true"}
+  - {at: 2025-11-06T08:03:00Z, by: gerivdb, write: DevTools, path: .github/ecos.yml, body: "propose_updates: true"}
+  - {at: 2025-11-06T08:04:00Z, by: gerivdb, write: Extension, path: .github/ecos.yml, body: "propose_updates: true"}
   - {at: 2025-11-06T08:20:00Z, by: fluence, claim: "FLUENCE#44", for: 7d}
   - at: 2025-11-06T08:50:00Z
     by: fluence
