@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.plan.line_hierarchy import CellWithHeader
-from bot.text.plan.table import is_dependency_column
-from bot.text.relations import normalize_words
+from bot.text.plan.table import is_dependency_column, read_column_name
 
 WORK_HEADER = compile_lazily(
     r"\b(?:actions?|tasks?|taches?|deliverables?|livrables?|steps?|etapes?|work|travail|travaux"
@@ -30,7 +29,7 @@ _ID_OR_SYMBOL_CELL = compile_lazily(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]
 
 def has_column_matching_header(header: Sequence[VisibleLine], pattern: re.Pattern[str]) -> bool:
     """Return whether any cell of ``header`` matches ``pattern``."""
-    return any(pattern.search(normalize_words(cell.text)) for cell in header)
+    return any(pattern.search(read_column_name(cell)) for cell in header)
 
 
 def find_cell_by_header(cells: Sequence[CellWithHeader], pattern: re.Pattern[str]) -> CellWithHeader | None:

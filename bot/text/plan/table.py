@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from bot.frozen import dataclass
+from bot.text.headings import MAX_LABEL_CHARS
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mention_roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or
@@ -50,11 +51,16 @@ class PlanTableRow:
 
 def has_status_owner_or_dependency_column(header: Sequence[VisibleLine]) -> bool:
     """Whether a table has a column for the status, owner or dependencies of its rows."""
-    return any(is_dependency_column(cell) or _TRACKING_HEADER.search(normalize_words(cell.text)) for cell in header)
+    return any(is_dependency_column(cell) or _TRACKING_HEADER.search(read_column_name(cell)) for cell in header)
+
+
+def read_column_name(header: VisibleLine) -> str:
+    """Return the start of a column's header, normalised. The rest does not count, since each row asks for it."""
+    return normalize_words(header.text[:MAX_LABEL_CHARS])
 
 
 def is_dependency_column(header: VisibleLine) -> bool:
-    return bool(_DEPENDENCY_HEADER.search(normalize_words(header.text)))
+    return bool(_DEPENDENCY_HEADER.search(read_column_name(header)))
 
 
 def read_table_rows(
@@ -75,7 +81,7 @@ class _TableReader:
         self._source = source
         self._grammar = grammar
         self._body = table[1:]
-        header = {find_column_index(cell, source): normalize_words(cell.text) for cell in table[0]}
+        header = {find_column_index(cell, source): read_column_name(cell) for cell in table[0]}
         self._rows = [{find_column_index(cell, source): cell for cell in row} for row in self._body]
         self._mentions_by_row = [
             {column: [*find_mention_roles(cell, source, grammar)] for column, cell in row.items()} for row in self._rows
