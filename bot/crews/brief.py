@@ -14,6 +14,8 @@ from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visib
 
 MAX_FACT_TEXT_LENGTH = 240
 """Maximum length of a title, and of the words by which an item of the plan is quoted, in code points."""
+UNSAID = "…"
+"""Stands for a sentence that may not be shown. The gap or the conflict that it told of still counts."""
 
 
 class PlanLineKind(StrEnum):
@@ -44,7 +46,7 @@ class TheoryFact:
     text: str = ""
     """All that the item says, if that is more than ``words``."""
     names_other_work: bool = False
-    """Whether the item names work of its own that is not in the brief."""
+    """Whether the item is a task that names only issues which are not in the brief."""
     heading: str = ""
     """The words of ``under``. Only a portion of a brief that lacks that item has them."""
 
@@ -142,3 +144,7 @@ class Explanation:
     @property
     def has_sentences(self) -> bool:
         return bool(self.how or self.missing or self.conflict)
+
+    def without_words(self) -> "Explanation":
+        """Return only whether there is a gap or a conflict."""
+        return Explanation(self.theory, missing=self.missing and UNSAID, conflict=self.conflict and UNSAID)

@@ -19,6 +19,7 @@ from bot.crews.answers import (
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftPurpose
+from bot.vocabulary import FactId
 
 ANSWER_TOKENS_PER_ITEM = 40
 """The average length of what a model writes about one item of a document. Most items get no sentence."""
@@ -97,13 +98,19 @@ def merge_answers(role: Part, answers: Sequence[tuple[Brief, str]], brief: Brief
     if role is Part.REVIEW:
         reviews = (parse_dataclass(Review, answer) for _, answer in narrowed)
         return serialize_answer(Review(tuple(verdict for review in reviews for verdict in review.pairs)))
-    matchings = []
-    for chunk, answer in narrowed:
-        matching = parse_dataclass(Matching, answer)
-        if len(chunk.work) < len(brief.work):  # The rest of the work may do what the model has missed.
-            matching = Matching(tuple(replace(item_match, missing="") for item_match in matching.pairs))
-        matchings.append(matching)
-    return _merge_matchings(matchings, brief)
+    matchings = [(chunk, parse_dataclass(Matching, answer)) for chunk, answer in narrowed]
+    # With only some of the work, a model misses what the rest does. So a gap must be one in each chunk, without work.
+    doubted_ids: set[FactId] = set()
+    for chunk, matching in matchings:
+        if len(chunk.work) < len(brief.work):
+            gap_ids = {found.theory for found in matching.pairs if found.missing and not found.work}
+            doubted_ids.update(line.id for line in chunk.theory if line.id not in gap_ids)
+
+    def drop_doubted_gaps(matching: Matching) -> Matching:
+        matches = (replace(found, missing="") if found.theory in doubted_ids else found for found in matching.pairs)
+        return replace(matching, pairs=tuple(matches))
+
+    return _merge_matchings([drop_doubted_gaps(matching) for _, matching in matchings], brief)
 
 
 def _filter_pairs_in_brief(pairs: Iterable[PlanWorkPair], brief: Brief) -> frozenset[PlanWorkPair]:

@@ -23,6 +23,8 @@ class PlanItemVerdict(StrEnum):
     """The item's box does not fit the state of its work, or a model says that the work does something else."""
     DOUBT = "doubt"
     """The item is a contradiction only if the work that has similar words really belongs to it."""
+    OUTSIDE = "outside"
+    """The item names work that is not in the brief: it is not linked, or unknown to the draft's readers."""
     UNPLANNED = "unplanned"
     """Linked work for which no item of the plan was found."""
 
@@ -58,12 +60,17 @@ def counts_as_work(work: WorkFact) -> bool:
 
 
 def compute_findings(
-    brief: Brief, pairs: Iterable[PlanWorkPair], explanations: Iterable[Explanation] = (), *, guessed: bool = False
+    brief: Brief,
+    pairs: Iterable[PlanWorkPair],
+    explanations: Iterable[Explanation] = (),
+    *,
+    guessed: bool = False,
+    names_gaps: bool = False,
 ) -> tuple[Found, ...]:
     """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
 
     The work of an item is what it names, or else what ``pairs`` give it. Set ``guessed`` if the pairs come
-    from comparing words.
+    from comparing words, and ``names_gaps`` if a model has said which lines without work are gaps.
     """
     open_ids = {item.id for item in brief.theory if not item.names_its_work}
     all_pairs = {pair for pair in pairs if pair.theory in open_ids}
@@ -74,7 +81,8 @@ def compute_findings(
         work for work in brief.work if work.id not in matched_ids and work.part_of is None and counts_as_work(work)
     )
     explanation_by_item = {explanation.theory: explanation for explanation in explanations}
-    item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item)
+    work_to_do = _find_work_to_do(brief, guessed=guessed, names_gaps=names_gaps)
+    item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item, work_to_do)
     return (
         *(map(_downgrade_unproven_contradiction, item_findings) if guessed else item_findings),
         *(Found(PlanItemVerdict.UNPLANNED, None, (work,)) for work in unplanned_work),
@@ -82,7 +90,10 @@ def compute_findings(
 
 
 def _evaluate_plan_items(
-    brief: Brief, pairs: Collection[PlanWorkPair], explanations: Mapping[FactId, Explanation]
+    brief: Brief,
+    pairs: Collection[PlanWorkPair],
+    explanations: Mapping[FactId, Explanation],
+    work_to_do: Collection[FactId],
 ) -> Iterator[Found]:
     """Yield a finding for each item of the plan that has work or sentences, or is work to do.
 
@@ -90,7 +101,6 @@ def _evaluate_plan_items(
     """
     reference_ids = {item.id for item in brief.theory if item.kind is PlanLineKind.REFERENCE}
     planned_work_ids = {pair.work for pair in pairs if pair.theory not in reference_ids}
-    work_to_do = _find_work_to_do(brief, pairs, has_sentences=bool(explanations))
     for item in brief.theory:
         works = tuple(work for work in brief.work if PlanWorkPair(item.id, work.id) in pairs)
         explanation = explanations.get(item.id)
@@ -99,15 +109,15 @@ def _evaluate_plan_items(
             yield Found(_classify_item(item, works, explanation), item, works, explanation)
 
 
-def _find_work_to_do(brief: Brief, pairs: Collection[PlanWorkPair], *, has_sentences: bool) -> set[FactId]:
-    """Return the items that are a gap if they have no work: the tasks without subtasks, or else such headings.
+def _find_work_to_do(brief: Brief, *, guessed: bool, names_gaps: bool) -> set[FactId]:
+    """Return the items that are a gap if they have no work: the tasks, or else the headings, with nothing below.
 
-    A model that writes sentences says itself what is a gap. Only a box or a named item counts without its word.
+    Prose counts as something below if a model has read it. If that model names the gaps, only a box or a named
+    item counts without its word.
     """
-    paired_ids = {pair.theory for pair in pairs}
-    parent_ids = {item.under for item in brief.theory if item.kind is not PlanLineKind.PASSAGE or item.id in paired_ids}
+    parent_ids = {item.under for item in brief.theory if item.kind is not PlanLineKind.PASSAGE or not guessed}
     tasks = [item for item in brief.theory if item.kind is PlanLineKind.TASK]
-    if has_sentences:
+    if names_gaps:
         items = [task for task in tasks if task.ticked is not None or task.names_its_work]
     else:
         items = tasks or [item for item in brief.theory if item.kind is PlanLineKind.HEADING]
@@ -123,6 +133,8 @@ def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
 
 
 def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemVerdict:
+    if item.names_other_work:
+        return PlanItemVerdict.OUTSIDE
     verdict = _classify_by_states(item, works)
     if explanation is None or verdict not in (PlanItemVerdict.DONE, PlanItemVerdict.UNDERWAY):
         return verdict

@@ -82,6 +82,8 @@ class Finished:
     """The profile whose agent was asked in place of a crew."""
     explanations: tuple[Explanation, ...] = ()
     """The model's sentences about items of the plan. Like ``summary``, they may contain anything."""
+    names_gaps: bool = False
+    """Whether the model writes sentences, and so says itself which lines without work are gaps."""
     summary: str = ""
     """The model's sentences on what has happened, and what that means for the plan."""
 

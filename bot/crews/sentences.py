@@ -5,11 +5,11 @@ model was not given: that item is invented, or hidden from the draft's readers.
 """
 
 import re
-from contextlib import suppress
+from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.crews.answers import MAX_SUMMARY_LENGTH, build_matches, fit_match_to_item
-from bot.crews.brief import Brief, Explanation, PlanWorkPair
+from bot.crews.brief import UNSAID, Brief, Explanation, PlanWorkPair
 from bot.crews.port import Finished
 from bot.text.plain import to_plain_line, truncate_line
 
@@ -17,44 +17,46 @@ MAX_SENTENCES = 3
 """The most sentences of a summary, and of each field of an explanation."""
 _QUOTED_ITEM_CHARS = 40
 
-_SENTENCE_GAP = re.compile(r"(?<=[.!?])\s+(?=[^\W\d_])(?![a-zà-ÿ]+\b(?![\w./-]* ?#))")
-"""Matches the space before a sentence. One that begins in lower case does so with the name of an item."""
-_ADDRESS = re.compile(r"://|\bwww\.|/(?:issues|pulls?)/\d", re.IGNORECASE)
-_NAME = re.compile(
+_SENTENCE_GAP = re.compile(
     r"""
-      \b(?P<id>[TW][0-9]+)\b(?!\ ?\#)
-    | (?:(?P<word>[\w./-]+)(?P<gap>\ ?))?(?:\#|(?<!\b[CF])\#\ |\b(?i:GH-))(?P<number>\d+)
-    | \b(?P<noun>(?i:issue|ticket|PR|pull\ request)s?\ )(?:n[°o]\.?\ ?)?(?P<plain_number>\d+)
+    (?<=[.!?]) (?<!\b(?:vs|cf|ex|no)\.) (?<!\b(?:e\.g|i\.e)\.) \s+
+    (?=[^\W\d_]) (?![a-zà-ÿ]+\b(?![\w./-]*\ ?\#))     # in lower case, only the name of an item begins a sentence
     """,
     re.VERBOSE,
 )
-"""Matches the id of a fact, and the ways in which an issue or pull request can be named."""
-_MARKUP = re.compile(r"`|\*\*|\\+(?=[#`*])|(?<![\w.~])/+(?=ecos\b)", re.IGNORECASE)
+_ADDRESS = re.compile(r"://|\bwww\.|/(?:issues|pulls?)/\d", re.IGNORECASE)
+_FACT_ID = re.compile(r"\b[TW][0-9]+\b(?! ?#)")
+_NAMED_ITEM = re.compile(
+    r"""
+      (?:(?P<word>\w[\w./-]*)(?P<gap>\ ?))? (?:\#|(?<!\b[CF])\#\ |\bGH-) (?P<number>\d+)
+    | \b(?:issue|ticket|PR|pull\ request)s?\ (?:n[°o]\.?\ ?)? (?P<numbers>\d+(?:(?:,|\ and|\ or|\ et|\ ou)\ \d+)*)
+    """,
+    re.VERBOSE | re.IGNORECASE,
+)
+_BOLD_WORDS = re.compile(r"(?<!\w)\*\*(\S.*?)\*\*(?!\w)")
+_MARKUP = re.compile(r"`|\\+(?=[#`])|(?<![\w.~])/+(?=ecos\b)", re.IGNORECASE)
 """Matches the Markdown that a model writes out of habit, and the slash of a command."""
 _NUMBER_SIGNS = str.maketrans("＃﹟", "##")
-
-
-class _UnknownItem(Exception):
-    """Raised for a name that means nothing in the brief."""
 
 
 def check_crew_result(finished: Finished, brief: Brief) -> Finished:
     """Return ``finished`` with only the pairs and sentences that may be shown for ``brief``.
 
-    The sentences are plain text, which must still be escaped. The function is idempotent.
+    The sentences are plain text, which must still be escaped.
     """
     items = {item.id: item for item in brief.theory}
     pairs: list[PlanWorkPair] = []
     explanations = []
     for unchecked in build_matches(brief, finished.pairs, finished.explanations):
         item = items[unchecked.theory]
-        item_match = fit_match_to_item(unchecked, item)
-        pairs += (PlanWorkPair(item.id, work) for work in item_match.work)
+        said = fit_match_to_item(unchecked, item)
+        pairs += (PlanWorkPair(item.id, work) for work in said.work)
+        conflict = said.conflict if said.work or item.refers else ""
         explanation = Explanation(
             item.id,
-            how=check_sentences(item_match.how, brief) if item_match.work else "",
-            missing=check_sentences(item_match.missing, brief),
-            conflict=check_sentences(item_match.conflict, brief) if item_match.work or item.refers else "",
+            how=check_sentences(said.how, brief) if said.work else "",
+            missing=said.missing and (check_sentences(said.missing, brief) or UNSAID),
+            conflict=conflict and (check_sentences(conflict, brief) or UNSAID),
         )
         if explanation.has_sentences:
             explanations.append(explanation)
@@ -64,44 +66,57 @@ def check_crew_result(finished: Finished, brief: Brief) -> Finished:
 
 def check_sentences(text: str, brief: Brief) -> str:
     """Return ``text`` with names in place of ids, and without each sentence that has an address or an unknown item."""
-    line = _MARKUP.sub("", to_plain_line(text, 2 * MAX_SUMMARY_LENGTH).translate(_NUMBER_SIGNS))
-    kept = []
-    for sentence in _SENTENCE_GAP.split(line.strip()):
-        if not _ADDRESS.search(sentence):
-            with suppress(_UnknownItem):
-                kept.append(_NAME.sub(lambda name: _resolve_name(name, brief), sentence))
+    if not text:
+        return ""
+    line = to_plain_line(text, 2 * MAX_SUMMARY_LENGTH).translate(_NUMBER_SIGNS)
+    sentences = _SENTENCE_GAP.split(_MARKUP.sub("", _BOLD_WORDS.sub(r"\1", line)).strip())
+    names = _name_fact_ids(brief)
+    kept = [
+        _FACT_ID.sub(lambda fact_id: names.get(fact_id[0], fact_id[0]), sentence)
+        for sentence in sentences
+        if not _ADDRESS.search(sentence)
+        and all(fact_id in names or fact_id.startswith("T") for fact_id in _FACT_ID.findall(sentence))
+        and _names_only_given_items(sentence, brief)
+    ]
     return " ".join(kept[:MAX_SENTENCES])
 
 
-def _resolve_name(name: re.Match[str], brief: Brief) -> str:
-    """Return what readers call the fact that ``name`` means. Raises :class:`_UnknownItem`."""
-    if name["id"]:
-        return _resolve_id(name["id"], brief)
-    refs = [brief.ref, *(work.ref for work in brief.work)]
-    word = name["word"] or ""
-    repository = word.rpartition("/")[2].casefold()
-    if word and (not name["gap"] or any(_get_repository(ref) == repository for ref in refs)):
-        words_before = ""
-    else:
-        words_before = name["noun"] or f"{word}{name['gap'] or ''}"
-        repository = _get_repository(brief.ref)
-    number = name["number"] or name["plain_number"]
-    for ref in refs:
-        if _get_repository(ref) == repository and ref.endswith(f"#{number}"):
-            return words_before + ref
-    raise _UnknownItem
+def _name_fact_ids(brief: Brief) -> dict[str, str]:
+    """Return what readers call each fact. An id that people wrote themselves, as in "a T4 GPU", stands for itself."""
+    names: dict[str, str] = {work.id: work.ref for work in brief.work}
+    for item in brief.theory:
+        names[item.id] = f"'{truncate_line(_NAMED_ITEM.sub('…', item.words), _QUOTED_ITEM_CHARS)}'"
+    peoples_words = " ".join(_iter_peoples_texts(brief))
+    return names | {word: word for word in _FACT_ID.findall(peoples_words)}
 
 
-def _resolve_id(fact_id: str, brief: Brief) -> str:
-    for work in brief.work:
-        if work.id == fact_id:
-            return work.ref
-    if fact_id.startswith("W"):
-        raise _UnknownItem
-    # A plan may number its own tasks in the same way, so an unknown id stays.
-    words = next((item.words for item in brief.theory if item.id == fact_id), None)
-    return fact_id if words is None else f"'{truncate_line(_NAME.sub('…', words), _QUOTED_ITEM_CHARS)}'"
+def _iter_peoples_texts(brief: Brief) -> Iterator[str]:
+    yield from (item.text or item.words for item in brief.theory)
+    yield from (work.title for work in brief.work)
 
 
-def _get_repository(ref: str) -> str:
-    return ref.partition("#")[0].rpartition("/")[2].casefold()
+def _names_only_given_items(sentence: str, brief: Brief) -> bool:
+    """Return whether each item in ``sentence`` is in ``brief``.
+
+    A bare number means an item of the plan's own repository, or of the repository that was named before it.
+    """
+    given = {_split_ref(ref) for ref in (brief.ref, *(work.ref for work in brief.work))}
+    given_repositories = {repository for repository, _ in given}
+    own_repository = last_repository = _split_ref(brief.ref)[0]
+    for name in _NAMED_ITEM.finditer(sentence):
+        word = (name["word"] or "").rpartition("/")[2].casefold()
+        if word and (not name["gap"] or word in given_repositories):
+            last_repository = word
+            repositories = {word}
+        else:
+            repositories = {own_repository, last_repository}
+        for number in re.findall(r"\d+", name["number"] or name["numbers"]):
+            if given.isdisjoint((repository, number) for repository in repositories):
+                return False
+    return True
+
+
+def _split_ref(ref: str) -> tuple[str, str]:
+    """Return the name of the repository in ``ref``, without its owner and in lower case, and the number."""
+    repository, _, number = ref.partition("#")
+    return repository.rpartition("/")[2].casefold(), number

@@ -5,7 +5,7 @@ and the crew's process both apply these rules, so neither has to trust the other
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
@@ -120,5 +120,6 @@ def build_crew_result(
     if pairs is not None:
         explanations = _collect_explanations(done, pairs)
         summary = parse_dataclass(Matching, done[0].answer).summary
-        return Finished(pairs, DraftAuthorKind.CREW, error_line, explanations=explanations, summary=summary)
+        finished = Finished(pairs, DraftAuthorKind.CREW, error_line, summary=summary)
+        return replace(finished, explanations=explanations, names_gaps=bool(explanations))
     return Finished(match_by_similar_words(brief), DraftAuthorKind.TEMPLATE, error_line, fault)

@@ -12,21 +12,28 @@ from functools import cache
 from textwrap import wrap
 
 from markdown_it import MarkdownIt
-from markdown_it.token import Token
 
 from bot.frozen import dataclass
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.hidden_text import blank_hidden_text
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.blocks import MAX_PARSED_LINES, normalize_newlines
+from bot.text.markdown.blocks import MAX_PARSED_LINES, find_line_number, normalize_newlines
+from bot.text.markdown.document import MarkdownDocument
+from bot.text.markdown.lists import render_line_as_plain_text
+from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.plain import truncate_line
 
 MAX_PASSAGE_CHARS = 2_000
 """The most code points of one passage. A longer paragraph gives several."""
+MAX_LINE_CHARS = 480
+"""The most code points of a paragraph that counts as one line. A longer one only cites the items that it names."""
+_COLUMN_NAME_CHARS = 40
 _MARKUP_CHARS = 20
 """How much longer a block may be than the words of its entry, without saying more."""
 
 _LINE_END = compile_lazily(r"\r\n|\r|\n")
+_MARKUP_SIGN = compile_lazily(r"[&*<\[\\_`~]")
+_IMAGE_ADDRESS_OR_TAG = compile_lazily(r"!\[[^\[\]]*\]|(?<=\])\([^()]*\)|<[A-Za-z/][^<>]*>")
 _HTML_TAG = compile_lazily(r"<[^<>]*>")
 _BOX_DRAWING = compile_lazily("[\u2500-\u25ff]+")
 
@@ -61,15 +68,17 @@ def list_entries_as_passages(entries: Sequence[OutlineEntry]) -> tuple[PlanPassa
     return tuple(PlanPassage(entry.words, entry=entry, under=entry.under) for entry in entries)
 
 
-def read_passages(source: str, entries: Sequence[OutlineEntry], *, max_words: int, max_prose: int) -> list[PlanPassage]:
-    """Return the passages of ``source`` in order, given the ``entries`` of its outline.
+def read_passages(
+    document: MarkdownDocument, entries: Sequence[OutlineEntry], *, max_words: int, max_prose: int
+) -> list[PlanPassage]:
+    """Return the passages of ``document`` in order, given the ``entries`` of its outline.
 
     ``words`` are cut to ``max_words`` code points. If there are more than ``max_prose`` passages of prose,
     neighbours under one heading are joined, as far as that helps.
     """
-    line_starts = [line_end.end() for line_end in _LINE_END.finditer(source)]
+    line_starts = [line_end.end() for line_end in _LINE_END.finditer(document.source)]
     entry_lines = [bisect_right(line_starts, entry.start) for entry in entries]
-    task_texts, prose_blocks = _sort_blocks(list(_iter_blocks(source)), entries, entry_lines)
+    entry_texts, prose_blocks = _sort_blocks(list(_iter_blocks(document)), entries, entry_lines)
     headings = [index for index, entry in enumerate(entries) if entry.kind is OutlineEntryKind.HEADING]
     prose: list[tuple[int, PlanPassage]] = []
     for block in prose_blocks:
@@ -80,7 +89,7 @@ def read_passages(source: str, entries: Sequence[OutlineEntry], *, max_words: in
             words = truncate_line(text if position else block.words or heading_words or text, max_words)
             prose.append((block.lines.start, PlanPassage(words, "" if words == text else text, under=heading)))
     outline = (
-        (entry_lines[index], replace(passage, text=task_texts.get(index, "")))
+        (entry_lines[index], replace(passage, text=entry_texts.get(index, "")))
         for index, passage in enumerate(list_entries_as_passages(entries))
     )
     return _merge_by_line([*outline], _join_neighbours(prose, max_prose))
@@ -89,7 +98,7 @@ def read_passages(source: str, entries: Sequence[OutlineEntry], *, max_words: in
 def _sort_blocks(
     blocks: Sequence[_Block], entries: Sequence[OutlineEntry], entry_lines: Sequence[int]
 ) -> tuple[dict[int, str], list[_Block]]:
-    """Return the texts of the tasks that say more than their words, by index, and the blocks that are prose."""
+    """Return the texts of the entries that say more than their words, by index, and the blocks that are prose."""
     indexes = sorted(range(len(entries)), key=entry_lines.__getitem__)
     lines = sorted(entry_lines)
     task_by_line = {entry_lines[index]: index for index in indexes if entries[index].kind is OutlineEntryKind.TASK}
@@ -98,13 +107,16 @@ def _sort_blocks(
     for block in blocks:
         own_entries = indexes[bisect_left(lines, block.lines.start) : bisect_left(lines, block.lines.stop)]
         starts = reversed((*block.list_item_lines, block.lines.start))
-        task = next((task_by_line[line] for line in starts if line in task_by_line), None)
-        if task is not None and len(texts.get(task, "")) + len(block.text) < MAX_PASSAGE_CHARS:
-            texts[task] = f"{texts.get(task, '')} {block.text}".lstrip()
-        elif len(block.text) > sum(len(entries[index].words) + _MARKUP_CHARS for index in own_entries):
+        owner = next((task_by_line[line] for line in starts if line in task_by_line), None)
+        if own_entries and len(block.words) <= MAX_LINE_CHARS:
+            owner = own_entries[0]
+        if owner is not None and len(texts.get(owner, "")) + len(block.text) < MAX_PASSAGE_CHARS:
+            texts[owner] = f"{texts.get(owner, '')} {block.text}".lstrip()
+        else:
             prose.append(block)
-    longer_texts = {task: text for task, text in texts.items() if len(text) > len(entries[task].words) + _MARKUP_CHARS}
-    return longer_texts, prose
+    return {
+        index: text for index, text in texts.items() if len(text) > len(entries[index].words) + _MARKUP_CHARS
+    }, prose
 
 
 def _join_neighbours(prose: list[tuple[int, PlanPassage]], max_count: int) -> list[tuple[int, PlanPassage]]:
@@ -134,16 +146,20 @@ def _merge_by_line(
     return [replace(passages[index][1], under=new_index.get(passages[index][1].under)) for index in order]
 
 
-def _iter_blocks(source: str) -> Iterator[_Block]:
+def _iter_blocks(document: MarkdownDocument) -> Iterator[_Block]:
     """Yield the paragraphs, headings, rows of tables, and blocks of code or HTML that have any words."""
-    visible = "\n".join(blank_hidden_text(normalize_newlines(source)).split("\n")[:MAX_PARSED_LINES])
+    visible = "\n".join(blank_hidden_text(normalize_newlines(document.source)).split("\n")[:MAX_PARSED_LINES])
+    is_cut = document.read_to < len(document.source)
+    parsed_lines = find_line_number(document.source, document.read_to) if is_cut else MAX_PARSED_LINES
     list_item_lines: list[int] = []
     header: list[str] = []
     cells: list[str] | None = None
     lines = range(0)
+    room = 2 * MAX_SOURCE_CHARS  # Each row of a table repeats the names of its columns.
     for token in _get_parser().parse(visible):
         lines = range(*token.map) if token.map else lines
         words = text = ""
+        read_words = _read_visible_words if lines.stop <= parsed_lines else _strip_links_and_tags
         match token.type:
             case "list_item_open":
                 list_item_lines.append(lines.start)
@@ -154,37 +170,42 @@ def _iter_blocks(source: str) -> Iterator[_Block]:
             case "tr_open":
                 cells = []
             case "inline" if cells is not None:
-                cells.append(_read_inline_words(token))
+                cells.append(read_words(token.content))
             case "tr_close":
                 if header:
                     words = " · ".join(filter(None, cells or ()))
                     text = "; ".join(f"{name}: {cell}" for name, cell in zip(header, cells or (), strict=False) if cell)
-                header, cells = header or cells or [], None
+                header = header or [truncate_line(name, _COLUMN_NAME_CHARS) for name in cells or ()]
+                cells = None
             case "inline":
-                words = text = _read_inline_words(token)
+                words = text = read_words(token.content)
             case "html_block":
                 words = text = _HTML_TAG.sub(" ", token.content)
             case "fence" | "code_block":
                 text = _BOX_DRAWING.sub(" ", token.content)
             case _:
                 pass
+        room -= len(text)
+        if room < 0:
+            return
         if re.search(r"[^\W\d_]", text):
             yield _Block(lines, " ".join(words.split()), " ".join(text.split()), tuple(list_item_lines))
 
 
-def _read_inline_words(inline: Token) -> str:
-    """Return the words and the code of a line, without images, tags, addresses and what is struck through."""
-    pieces = []
-    struck_depth = 0
-    for token in inline.children or ():
-        struck_depth += {"s_open": 1, "s_close": -1}.get(token.type, 0)
-        if token.type in ("softbreak", "hardbreak", "html_inline"):
-            pieces.append(" ")
-        elif token.type in ("text", "code_inline") and not struck_depth:
-            pieces.append(token.content)
-    return "".join(pieces)
+def _read_visible_words(markdown: str) -> str:
+    """Return the words and the code of a paragraph, without images, tags, addresses and what is struck through."""
+    if not _MARKUP_SIGN.search(markdown):
+        return markdown
+    # The first word keeps a heading such as "1. Log" from being read as a list.
+    source = f"x {markdown}"
+    return " ".join(render_line_as_plain_text(line, source) for line in parse_markdown(source).lines)[2:]
+
+
+def _strip_links_and_tags(markdown: str) -> str:
+    """Return roughly the visible words of a paragraph that lies beyond the limits of the Markdown reader."""
+    return _IMAGE_ADDRESS_OR_TAG.sub(" ", markdown)
 
 
 @cache
 def _get_parser() -> MarkdownIt:
-    return MarkdownIt("commonmark").enable(["table", "strikethrough"])
+    return MarkdownIt("commonmark").enable("table").disable("inline")

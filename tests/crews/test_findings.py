@@ -107,9 +107,20 @@ def test_model_that_explains_decides_which_lines_without_a_box_are_gaps() -> Non
     lines = tuple(make_task_fact(nth, "Step", ticked, under=0) for nth, ticked in enumerate((None, None, False), 1))
     brief = replace(BRIEF, theory=lines, work=())
 
-    findings = compute_findings(brief, (), [Explanation(T1, missing="Nothing does it.")])
+    findings = compute_findings(brief, (), [Explanation(T1, missing="Nothing does it.")], names_gaps=True)
 
     assert [found.item.id for found in findings] == ["T1", "T3"]
+
+
+def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> None:
+    theory = (
+        TheoryFact(T1, PlanLineKind.HEADING, "Sources"),
+        TheoryFact("T2", PlanLineKind.PASSAGE, "A book", under=T1),
+    )
+    brief = replace(BRIEF, theory=theory, work=())
+
+    assert [found.item.id for found in compute_findings(brief, (), guessed=True)] == ["T1"]
+    assert compute_findings(brief, ()) == ()
 
 
 def test_part_of_a_linked_master_issue_is_never_unplanned_and_speaks_for_it() -> None:

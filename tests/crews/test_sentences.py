@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.answers import Matching, Part, normalize_answer
-from bot.crews.brief import Explanation, PlanLineKind, TheoryFact
+from bot.crews.brief import UNSAID, Explanation, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.chunking import divide_brief, merge_answers
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Step
-from bot.crews.sentences import check_sentences
+from bot.crews.port import Finished, Step
+from bot.crews.sentences import check_crew_result, check_sentences
 from bot.crews.step_order import build_crew_result, validate_next_step
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftAuthorKind
@@ -23,8 +23,10 @@ from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
     ("written", "shown"),
     [
         ("W1 writes it, and W7 helps.", "FLUENCE#10 writes it, and octo/docs#8 helps."),
-        ("It is in `FLUENCE` #12 and docs#8.", "It is in FLUENCE#12 and octo/docs#8."),
-        ("It serves issue #1, e.g. by leases.", "It serves issue octo/plan#1, e.g. by leases."),
+        ("It is in `FLUENCE` #12 and docs#8.", "It is in FLUENCE #12 and docs#8."),
+        ("FLUENCE#10 and #11 make 2**32 ids.", "FLUENCE#10 and #11 make 2**32 ids."),
+        ("W1/W2 and W3-W4 do.", "FLUENCE#10/FLUENCE#11 and FLUENCE#12-FLUENCE#13 do."),
+        ("It serves issue #1, e.g. by leases.", "It serves issue #1, e.g. by leases."),
         ("It repeats T4.", "It repeats 'Hash chain'."),
         ("It covers T100 in C# 12 and W3C terms.", "It covers T100 in C# 12 and W3C terms."),
         ("**Then** write `/ecos merge`.", "Then write ecos merge."),
@@ -34,7 +36,12 @@ from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 )
 def test_sentence_about_given_items_is_kept_with_their_names(written, shown):
     assert check_sentences(written, BRIEF) == shown
-    assert check_sentences(shown, BRIEF) == shown
+
+
+def test_word_of_the_document_that_looks_like_an_id_stays():
+    brief = replace(BRIEF, theory=(*BRIEF.theory, make_task_fact(9, "Train T5 on a T4 GPU", False)))
+
+    assert check_sentences("W1 trains T5.", brief) == "FLUENCE#10 trains T5."
 
 
 @pytest.mark.guard
@@ -51,6 +58,8 @@ def test_sentence_about_given_items_is_kept_with_their_names(written, shown):
         "FLUENCE\\#\u200b99",
         "FLUENCE#<!-- -->99",
         "issue 99",
+        "issues 1 and 99",
+        "Raft vs. PBFT as in Vault#7",
         "PR no. 99",
         "https://github.com/octo/Vault/issues/7",
         "github.com/octo/Vault/pull/7",
@@ -58,6 +67,13 @@ def test_sentence_about_given_items_is_kept_with_their_names(written, shown):
 )
 def test_sentence_that_names_another_item_is_dropped_and_the_others_stay(name):
     assert check_sentences(f"It syncs. This needs {name} first. W1 is fast.", BRIEF) == "It syncs. FLUENCE#10 is fast."
+
+
+def test_gap_and_conflict_outlast_their_dropped_sentences():
+    said = Explanation("T4", how="See Vault#7.", missing="Nothing opens wss://x.", conflict="Vault#7 has replaced it.")
+    finished = Finished((PlanWorkPair("T4", "W7"),), DraftAuthorKind.CREW, explanations=(said,))
+
+    assert check_crew_result(finished, BRIEF).explanations == (Explanation("T4", missing=UNSAID, conflict=UNSAID),)
 
 
 def answer(*matches, brief=BRIEF, **fields):
@@ -128,13 +144,15 @@ def test_long_document_is_asked_in_portions_that_each_have_all_work_and_their_he
     assert {line.heading for line in second.theory} == {"Storage"}
 
 
-def test_gap_is_not_believed_from_a_model_that_saw_only_some_of_the_work():
+def test_gap_counts_only_if_each_portion_of_the_work_has_it():
     halves = replace(BRIEF, work=BRIEF.work[:4]), replace(BRIEF, work=BRIEF.work[4:])
+    no_leases = {"theory": "T7", "work": [], "missing": "Nothing leases."}
+    chaining = {"theory": "T4", "work": ["W7"], "how": "It chains."}
     answers = (
-        answer({"theory": "T4", "work": [], "missing": "Nothing chains."}, brief=halves[0]),
-        answer({"theory": "T4", "work": ["W7"], "how": "It chains."}, brief=halves[1]),
+        answer({"theory": "T4", "work": [], "missing": "Nothing chains."}, no_leases, brief=halves[0]),
+        answer(chaining, no_leases, brief=halves[1]),
     )
 
     merged = merge_answers(Part.MATCHING, list(zip(halves, answers, strict=True)), BRIEF)
 
-    assert json.loads(merged) == {"pairs": [{"theory": "T4", "work": ["W7"], "how": "It chains."}]}
+    assert json.loads(merged) == {"pairs": [chaining, no_leases]}

@@ -87,6 +87,24 @@ def test_words_that_no_reader_sees_are_in_no_passage(hidden):
     assert words.isascii()
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "| Part | Responsible team | Tracking issue | Current remarks |\n|-|-|-|-|\n| Voting | core | #32 | soon |",
+        "Voting is done in three phases by all members.\nIt is built in #32.",
+    ],
+)
+def test_row_or_short_paragraph_that_names_an_item_is_one_passage(text):
+    (passage,) = read(text)
+
+    assert passage.entry.mentions
+    assert "Voting" in passage.text
+
+
+def test_table_does_not_multiply_its_header_without_limit():
+    assert len(read_all_words(f"| {'ab ' * 3_000}|\n|-|\n" + "|x|\n" * 1_000)) < 50_000
+
+
 def test_long_paragraph_that_cites_an_item_is_given_whole():
     paragraph = f"As in #3, {'the log grows and ' * 300}ends here."
 

@@ -26,7 +26,7 @@ def read_plan_passages(text: str, purpose: DraftPurpose, grammar: GrammarSetting
     entries = read_outline_entries(document, grammar, MAX_FACT_TEXT_LENGTH, awaited=True)
     if purpose is not DraftPurpose.UPDATES:
         entries = _without_awaited_work(entries, read_outline_entries(document, grammar, MAX_FACT_TEXT_LENGTH))
-    return read_passages(text, entries, max_words=MAX_FACT_TEXT_LENGTH, max_prose=MAX_PROSE_PASSAGES)
+    return read_passages(document, entries, max_words=MAX_FACT_TEXT_LENGTH, max_prose=MAX_PROSE_PASSAGES)
 
 
 def _without_awaited_work(

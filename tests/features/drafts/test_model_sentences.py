@@ -121,6 +121,67 @@ def test_update_adds_the_models_pair_for_new_work_but_no_sentence_and_no_second_
     assert "Nothing measures" not in renewed, "the gap may be closed now"
 
 
+def test_update_shows_a_new_conflict_and_a_new_gap_without_the_models_words():
+    model = ScriptedModel([VOTING, LATENCY])
+    harness = start_with_section(model)
+    model.matches = [LATENCY, {"theory": "Notices", "work": ["Broadcast"], "conflict": "It does not gossip."}]
+
+    harness.edit_body("anna", HERE, harness.get_body(HERE).replace("within 100 ms", "within 50 ms", 1))
+    open_part_issue(harness, "Broadcast", of=HERE, repo="WAZAA")
+
+    assert "**Plan and work disagree**\n\n- “Notices spread" in read_section(harness)
+    assert "**No work identified**\n\n- “Each message arrives within 50 ms.”\n- “A wall" in read_section(harness)
+    assert "does not gossip" not in read_section(harness)
+
+
+def test_update_follows_the_parts_of_a_linked_master_issue():
+    model = ScriptedModel([GOSSIP, LATENCY])
+    harness = start_with_section(model)
+    model.matches = [{"theory": "Each message", "work": ["Time the bus"]}]
+
+    open_part_issue(harness, "Time the bus")
+    assert "FLUENCE#22 (“Time the bus”, found by a model)" in read_section(harness)
+
+    say(harness, "/ecos unlink #20", "FLUENCE#21")
+    assert "Gossip" not in read_section(harness)
+
+
+@pytest.mark.guard
+def test_deleted_work_takes_the_sentences_with_it_but_no_other_pair():
+    model = ScriptedModel([VOTING, LATENCY])
+    harness = start_with_section(model)
+    model.raw_answer = "?"
+
+    harness.act(acts.DeleteIssue("anna", RepoName("gerivdb", "FLUENCE"), 21))
+
+    assert "lie.”: WAZAA#32 (“Vote in three phases”, found by a model)" in read_section(harness)
+    assert "🤖" not in read_section(harness)
+
+
+def test_new_paragraph_in_a_long_document_keeps_the_approved_sentences():
+    paragraphs = "\n\n".join(f"Point {number} of the plan is made here." for number in range(150))
+    harness = start_with_document(ScriptedModel([VOTING | {"theory": "Point 90 "}]))
+    harness.edit_body("anna", HERE, paragraphs)
+    say(harness, f"{DOCS} --auto-update")
+    say(harness, "/ecos approve")
+    assert "Three rounds" in read_section(harness)
+
+    harness.edit_body("anna", HERE, f"A preface stands before all others.\n\n{harness.get_body(HERE)}")
+
+    assert "Three rounds" in read_section(harness)
+
+
+@pytest.mark.parametrize("name", ["Vault#7", "Vault#999", "torvalds/linux#12", "DevTools#162"])
+def test_task_that_names_an_item_outside_the_brief_gets_no_other_work_and_is_no_gap(name):
+    harness = start_with_document(ScriptedModel([{"theory": "Voting", "work": ["Vote in three phases"]}]))
+    harness.edit_body("anna", HERE, f"## Notes\n- [ ] Voting, as discussed in {name}")
+    say(harness, DOCS)
+
+    proposal = wait_for_proposals(harness)[-1]
+    assert "found by" not in proposal
+    assert "No work identified" not in proposal
+
+
 def test_sentence_goes_with_its_passage_and_stays_when_others_move():
     harness = start_with_section(ScriptedModel([VOTING, GOSSIP]))
 

@@ -8,14 +8,16 @@ from collections.abc import Iterator
 from hashlib import sha256
 
 from bot.features.drafts.facts import Cited
-from bot.features.drafts.inbounds import SectionDue
-from bot.features.drafts.stamps import list_source_items, stamp_items
+from bot.features.drafts.inbounds import COMPARISON_STEP, SectionDue
+from bot.features.drafts.stamps import MAX_WORK_ITEMS, list_linked_work, stamp_items
 from bot.features.drafts.table import (
     LINK_THEORY_SECTIONS,
     ApprovedSection,
     is_section_edited_by_person,
     list_open_drafts,
 )
+from bot.features.drafts.writers.briefing import find_parts_of_linked
+from bot.features.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -40,6 +42,8 @@ class SectionUpdater(FeatureWorker):
         self._dependents: dict[IssueId, set[IssueId]] = {}
         """For each item, the issues whose sections were made from it."""
         self._versions: dict[IssueId, Index] = {}
+        """The last seen version of each issue with a section."""
+        self._links = context.state.links
         self._dirty_items: set[IssueId] = set()
         """The issues whose sections must be compared with the state again."""
         self._due_times: dict[IssueId, Instant] = {}
@@ -75,12 +79,15 @@ class SectionUpdater(FeatureWorker):
             self._changed.set()
 
     def _mark_changed_issues_dirty(self) -> None:
-        """Mark as dirty the issues with a section that have changed, or in which ecos has written the section."""
+        """Mark as dirty the issues with a section that have changed, or all of them if a link has."""
         for item, version in self._versions.items():
             current_version = self._context.state.get_version(make_item_key(item))
             if current_version != version:
                 self._versions[item] = current_version
                 self._dirty_items.add(item)
+        if self._links is not self._context.state.links:  # A linked master issue may have gained or lost a part.
+            self._links = self._context.state.links
+            self._dirty_items.update(self._versions)
 
     def _list_affected_items(self, fact: Fact) -> Iterator[IssueId]:
         match fact:
@@ -120,9 +127,13 @@ class SectionUpdater(FeatureWorker):
             self._due_times.pop(item, None)
 
     def _stamp_sources(self, item: IssueId, section: ApprovedSection) -> tuple[Cited, ...]:
-        """Return the current stamps of what ``section`` was made from, and of the work that was linked since."""
+        """Return the items that a new draft of ``section`` would be made from, with their stamps."""
         state = self._context.state
-        return stamp_items({*(cited.item for cited in section.stands), *list_source_items(item, state)}, item, state)
+        linked = list_linked_work(item, state)
+        # A section of an earlier version knows no parts, and an upgrade alone must not renew it.
+        has_parts = COMPARISON_STEP in dict(section.steps)
+        parts = find_parts_of_linked(item, linked, build_item_audience(item, self._context)) if has_parts else ()
+        return stamp_items((item, *[*linked, *parts][:MAX_WORK_ITEMS]), item, state)
 
     async def _request_draft(self, item: IssueId) -> None:
         """Log that the section of ``item`` is due for a new draft, or postpone that while it has an open draft."""

@@ -4,6 +4,7 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 (P12).
 """
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
@@ -27,7 +28,7 @@ from bot.work.reasons import ReasonKind
 MAX_PLAN_FACTS = 120
 """The most entries of the plan in a brief that has only the outline."""
 MAX_PASSAGES = 360
-"""The most passages in a brief that has the whole text. With all the work, the default budget of a run covers them."""
+"""The most passages in a brief that has the whole text. With all the work, they take about a run's default budget."""
 WORK_TEXT_CHARS = 36_000
 """The code points that the descriptions of all work share, in a brief that has the whole text."""
 MAX_WORK_BODY_CHARS = 1_500
@@ -62,14 +63,14 @@ def build_brief(
     linked = list_linked_work(item, audience.state) if subjects is None else subjects
     if subjects is None and not any(passage.entry or linked for passage in passages):
         return None
-    parents = _find_parts_of_linked(item, linked, audience) if purpose is DraftPurpose.LINK_THEORY else {}
+    parents = find_parts_of_linked(item, linked, audience) if purpose is DraftPurpose.LINK_THEORY else {}
     candidates = [*linked, *parents]
     fact_ids = {work: FactId(f"W{number}") for number, work in enumerate(candidates[:MAX_WORK_ITEMS], start=1)}
     has_whole_text = purpose in PURPOSES_WITH_SENTENCES
     planned = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
     items_by_line = _map_lines_to_items(item, text, audience)
     plan_facts = (
-        _build_plan_fact(number, passage, purpose, fact_ids, _list_named_items(passage, items_by_line, audience))
+        _build_plan_fact(number, passage, purpose, fact_ids, _list_named_items(passage, item, items_by_line, audience))
         for number, passage in enumerate(planned, start=1)
     )
     share_chars = min(MAX_WORK_BODY_CHARS, WORK_TEXT_CHARS // max(1, len(fact_ids)))
@@ -94,7 +95,7 @@ def build_brief(
     )
 
 
-def _find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
+def find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
     """Return the visible parts of the ``linked`` items that are not linked themselves, each with its parent."""
     known_items = {item, *linked}
     parents: dict[IssueId, IssueId] = {}
@@ -124,7 +125,11 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
 
 
 def _build_plan_fact(
-    number: int, passage: PlanPassage, purpose: DraftPurpose, fact_ids: FactIdsByItem, named_items: Sequence[IssueId]
+    number: int,
+    passage: PlanPassage,
+    purpose: DraftPurpose,
+    fact_ids: FactIdsByItem,
+    named_items: Sequence[IssueId | None],
 ) -> TheoryFact:
     parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
     fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
@@ -132,24 +137,37 @@ def _build_plan_fact(
         return fact
     # An update quotes each statement with its box.
     entry = passage.entry if purpose is DraftPurpose.UPDATES else _demote_uncounted_task(passage.entry)
-    refers = tuple(dict.fromkeys(fact_ids[item] for item in named_items if item in fact_ids))
+    refers = tuple(dict.fromkeys(fact_ids[item] for item in named_items if item is not None and item in fact_ids))
     return replace(
         fact,
         kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
         ticked=entry.ticked,
         refers=refers,
-        names_other_work=not refers and bool(entry.stands or entry.unknown),
+        names_other_work=(
+            entry.kind is OutlineEntryKind.TASK and not refers and (bool(named_items) or _names_unknown_item(entry))
+        ),
     )
 
 
+def _names_unknown_item(task: OutlineEntry) -> bool:
+    """Return whether ``task`` names an item of a repository that its readers do not know, other than as a blocker."""
+    has_other_names = task.mentions or task.requires or task.blocks or task.requires_unknown
+    return task.unknown or (not has_other_names and re.search(r"\w#[0-9]", task.words) is not None)
+
+
 def _list_named_items(
-    passage: PlanPassage, items_by_line: Mapping[int, Sequence[IssueId]], audience: Audience
-) -> list[IssueId]:
+    passage: PlanPassage, plan: IssueId, items_by_line: Mapping[int, Sequence[IssueId]], audience: Audience
+) -> list[IssueId | None]:
+    """List the items other than ``plan`` that an entry names. One that is not known here is None."""
     if passage.entry is None:
         return []
     state = audience.state
     results = (name_lookup.look_up_mention(mention, audience.where, state) for mention in passage.entry.mentions)
-    return [*(result[1] for result in results if result is not None), *items_by_line.get(passage.entry.start, ())]
+    items = (
+        *(None if result is None else result[1] for result in results),
+        *items_by_line.get(passage.entry.start, ()),
+    )
+    return [item for item in items if item != plan]
 
 
 def _build_work_fact(

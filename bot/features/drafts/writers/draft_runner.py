@@ -187,10 +187,17 @@ class DraftRunner(DraftWriter):
         await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
 
     async def _log_own_step(
-        self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
+        self,
+        name: DraftId,
+        item: IssueId,
+        step: str,
+        words: str,
+        stands: tuple[Cited, ...],
+        *,
+        comment: CommentId = CREW_COMMENT_ID,
     ) -> None:
         """Log a step of a draft that ecos takes itself, without a model, and wait until it is decided."""
-        text = self._make_stored_text(words, item, CREW_COMMENT_ID)
+        text = self._make_stored_text(words, item, comment)
         cause = make_step_cause(name, step)
         stepped = CrewStepped(name, item, step, text.id, stands=stands)
         await self._context.propose(Received(stepped), cause, (text,))

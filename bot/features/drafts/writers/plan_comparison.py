@@ -6,11 +6,11 @@ States, counts and links come from facts. People's words are quoted as plain tex
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from bot.crews.brief import Brief, Explanation, PlanLineKind, WorkFact
+from bot.crews.brief import UNSAID, Brief, Explanation, PlanLineKind, WorkFact
 from bot.crews.findings import Found, PlanItemVerdict, counts_as_work
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
-from bot.frozen import dataclass
+from bot.frozen import dataclass, field
 from bot.record.draft import DraftAuthorKind
 from bot.text.escape import escape_for_github, quote_as_code
 from bot.text.plain import sanitize_quotation
@@ -24,6 +24,7 @@ FINDING_ORDER = (
     PlanItemVerdict.PARTLY,
     PlanItemVerdict.UNDERWAY,
     PlanItemVerdict.DONE,
+    PlanItemVerdict.OUTSIDE,
     PlanItemVerdict.UNPLANNED,
 )
 """The order in which the kinds of findings are shown. What needs a person's attention comes first."""
@@ -74,7 +75,7 @@ def render_comparison_section(
     room = max_chars
     writer = _FindingRenderer(say, finished.engine, render_name)
     parts = [f"## {say.theory_title()}"]
-    if finished.explanations:
+    if any(map(_list_sentences, findings)):
         parts.append(say.model_legend(model=""))
     news = [found for found in findings if not found.is_known_to_readers]
     omitted_count = 0
@@ -129,10 +130,17 @@ def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, 
 
     A model's sentence may tell of any work in the brief.
     """
-    has_sentences = any(finding.explanation for finding in findings)
+    has_sentences = any(map(_list_sentences, findings))
     items = {work.item for finding in findings for work in (brief.work if has_sentences else finding.works)}
     items |= {brief.target for finding in findings if finding.item is not None}
     return tuple(sorted(items))
+
+
+def _list_sentences(finding: Found) -> list[tuple[str, str]]:
+    """List the model's sentences about ``finding`` in the order in which they are shown, each with its kind."""
+    explanation = finding.explanation or Explanation(FactId(""))
+    sentences = {"conflict": explanation.conflict, "how": explanation.how, "missing": explanation.missing}
+    return [(kind, words) for kind, words in sentences.items() if words not in ("", UNSAID)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,15 +148,14 @@ class _FindingRenderer:
     say: TemplateMacros
     engine: DraftAuthorKind
     name: ItemNameRenderer
+    titled_ids: set[FactId] = field(default_factory=set)
+    """The work whose title an earlier row has shown."""
 
     def render_row(self, finding: Found) -> str:
         """Render one finding as an entry of a list, with the model's sentences below it."""
-        explanation = finding.explanation or Explanation(FactId(""))
-        sentences = {"conflict": explanation.conflict, "how": explanation.how, "missing": explanation.missing}
         explaining_rows = (
             f"  - {self.say.explanation(kind=kind, sentences=render_model_sentences(words))}"
-            for kind, words in sentences.items()
-            if words
+            for kind, words in _list_sentences(finding)
         )
         return "\n".join((f"- {self._render_sentence(finding)}", *explaining_rows))
 
@@ -198,9 +205,11 @@ class _FindingRenderer:
         The item is marked as inferred if the plan does not name it, and no sentence of a model shows that.
         """
         is_inferred = finding.item is not None and work.id not in finding.item.refers
-        title = _quote_without_names(work.title, finding.works, (work.id,)) if with_title or is_inferred else ""
-        remarks = [title] if title else []
-        if is_inferred and finding.explanation is None:
+        remarks = []
+        if with_title or (is_inferred and work.id not in self.titled_ids):
+            self.titled_ids.add(work.id)
+            remarks += filter(None, [_quote_without_names(work.title, finding.works, (work.id,))])
+        if is_inferred and not _list_sentences(finding):
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
         return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)

@@ -10,7 +10,7 @@ from bot.features.drafts.inbounds import COMPARISON_STEP
 from bot.features.drafts.table import LINK_THEORY_SECTIONS, Draft
 from bot.features.drafts.writers.comparison import (
     Comparison,
-    add_new_pairs,
+    add_what_is_new,
     build_comparison,
     carry_over_approved,
     load_comparison,
@@ -20,7 +20,7 @@ from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.features.drafts.writers.plan_comparison import MAX_SECTION_CHARS, list_cited_items, render_comparison_section
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
-from bot.vocabulary import DraftId, IssueId
+from bot.vocabulary import CommentId, DraftId, IssueId
 
 RESERVED_BODY_CHARS = 2_000
 """The code points of a description that are kept free for a section's headings, footer and markers."""
@@ -39,11 +39,13 @@ class TheoryRunner(DraftRunner):
             return logged.to_crew_result()
         comparison, trouble = await self._compare(name, draft, brief)
         self._require_draft_and_brief(name)  # Nothing more is stored if its work was deleted or hidden meanwhile.
-        await self._log_own_step(name, draft.item, COMPARISON_STEP, strict_json.serialize_dataclass(comparison), ())
+        # It is stored with the description, as the section is, and so outlives the crew's texts.
+        words = strict_json.serialize_dataclass(comparison)
+        await self._log_own_step(name, draft.item, COMPARISON_STEP, words, (), comment=CommentId(0))
         return replace(comparison.to_crew_result(), trouble=trouble)
 
     async def _compare(self, name: DraftId, draft: Draft, brief: Brief) -> tuple[Comparison, str | None]:
-        """Return the comparison, and what went wrong with the crew. An update asks a model only about news."""
+        """Return the comparison, and what went wrong with the crew. An update needs a model only if there is news."""
         section = LINK_THEORY_SECTIONS.of(self._context.state).get(draft.item) if draft.anew else None
         if section is None:
             finished = await self._run_crew(name)
@@ -52,13 +54,15 @@ class TheoryRunner(DraftRunner):
         if approved.engine is not DraftAuthorKind.CREW or not approved.unjudged:
             return approved, None
         finished = await self._run_crew(name)
-        return add_new_pairs(approved, finished, brief), finished.trouble
+        return add_what_is_new(approved, finished, brief), finished.trouble
 
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
         if is_guessed and all(line.kind is PlanLineKind.PASSAGE for line in crew_brief.theory):
             raise NoDraft(finished.fault or CrewFault.NO_PLAN, finished.trouble)
-        findings = compute_findings(crew_brief, finished.pairs, finished.explanations, guessed=is_guessed)
+        findings = compute_findings(
+            crew_brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
+        )
         if not findings:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)
