@@ -101,7 +101,7 @@ def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:
                 client.book(client.spent)
             cause = client.failure or error
             fault = _classify_failure(cause, is_model_failure=client.failure is not None)
-            step = split.find_next_role(done) if job.brief.text else list_due_stages(done)[0].name
+            step = split.find_next_role(done) if job.brief.text else list_due_stages(done, job.brief)[0].name
             return Stopped(f"{step}: {_describe_cause(cause, fault, model)}", fault)
     return Stopped()
 

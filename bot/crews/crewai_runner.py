@@ -66,7 +66,7 @@ def run_matching_steps(
 ) -> None:
     """Take the steps that are due after ``done``, and call ``on_step`` with each. Raises whatever CrewAI does."""
     steps = list(done)
-    while stages := list_due_stages(steps):
+    while stages := list_due_stages(steps, brief):
         answer = _AgentStep(stages[0], steps[-1] if steps else None, client).get_answer(brief)
         steps.append(Step(stages[0].name, answer, client.take_step_cost()))
         on_step(steps[-1])

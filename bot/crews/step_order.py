@@ -1,7 +1,8 @@
 """Decides which steps of a crew run are due after those that are done, and what the run's result is.
 
-The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more round. The bot
-and the crew's process both apply these rules, so neither has to trust the other.
+The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more round, unless the
+pairs are only an aside of the draft. The bot and the crew's process both apply these rules, so neither has to trust
+the other.
 """
 
 from collections.abc import Collection, Sequence
@@ -13,7 +14,7 @@ from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.split import step_order as split
 from bot.crews.strict_json import MalformedJson, parse_dataclass
-from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 from bot.vocabulary import FactId
 
 MAX_ERROR_LENGTH = 500
@@ -33,11 +34,13 @@ class DueMatchingStep:
 
 
 _ALL_STAGES = tuple(DueMatchingStep(part, round_number) for round_number in (1, 2) for part in Part)
+_PURPOSES_WITH_ONE_ROUND = (DraftPurpose.SUMMARY, DraftPurpose.UPDATES)
 
 
-def list_due_stages(done: Sequence[Step]) -> tuple[DueMatchingStep, ...]:
+def list_due_stages(done: Sequence[Step], brief: Brief) -> tuple[DueMatchingStep, ...]:
     """Return the remaining steps of the current round, or an empty tuple if the matching is complete."""
-    remaining = _ALL_STAGES[len(done) :]
+    rounds = 1 if brief.purpose in _PURPOSES_WITH_ONE_ROUND else 2
+    remaining = [stage for stage in _ALL_STAGES[len(done) :] if stage.round <= rounds]
     if done and not _parse_pairs_to_review_or_redo(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
         return ()
     return tuple(stage for stage in remaining if stage.round == remaining[0].round)
@@ -45,7 +48,7 @@ def list_due_stages(done: Sequence[Step]) -> tuple[DueMatchingStep, ...]:
 
 def has_steps_left(done: Sequence[Step], brief: Brief) -> bool:
     """Return whether the crew run needs further steps. A split is judged by its own rules."""
-    return bool(split.find_next_role(done) if brief.text else list_due_stages(done))
+    return bool(split.find_next_role(done) if brief.text else list_due_stages(done, brief))
 
 
 def _parse_pairs_to_review_or_redo(role: Part, answer: str) -> frozenset[PlanWorkPair]:
@@ -58,7 +61,7 @@ def validate_next_step(done: Sequence[Step], step: Step, brief: Brief) -> None:
     if brief.text:
         split.validate_next_split_step(done, step)
         return
-    stages = list_due_stages(done)
+    stages = list_due_stages(done, brief)
     if not stages or stages[0].name != step.name:
         expected = stages[0].name if stages else "no further step"
         raise MalformedJson(f"$.name: expected {expected}, found {step.name[:40]!r}")

@@ -11,9 +11,9 @@ from bot.crews.chunking import divide_brief, merge_answers
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result, check_sentences
-from bot.crews.step_order import build_crew_result, validate_next_step
+from bot.crews.step_order import build_crew_result, has_steps_left, validate_next_step
 from bot.crews.strict_json import parse_dataclass
-from bot.record.draft import DraftAuthorKind
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.vocabulary import FactId, ItemState
 from tests.crews.answering import make_review_answer
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
@@ -122,6 +122,16 @@ def test_sentence_about_rejected_work_gives_way_to_that_of_the_second_round():
 
     assert finished.explanations == (Explanation("T4", how="It chains."), Explanation("T7", missing="No renewal."))
     assert (finished.pairs, finished.summary) == ((("T4", "W1"),), "It goes on.")
+
+
+@pytest.mark.parametrize(("purpose", "goes_on"), [(DraftPurpose.LINK_THEORY, True), (DraftPurpose.SUMMARY, False)])
+def test_rejected_pair_of_a_summary_gets_no_second_round(purpose, goes_on):
+    steps = [
+        Step("matching", answer({"theory": "T4", "work": ["W7"]})),
+        Step("review", make_review_answer({}, {"T4": ["W7"]})),
+    ]
+
+    assert has_steps_left(steps, replace(BRIEF, purpose=purpose)) is goes_on
 
 
 def test_endless_sentence_is_cut_between_words_and_still_a_valid_step():

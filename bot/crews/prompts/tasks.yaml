@@ -37,10 +37,8 @@ matching summary:
   description: |-
     The data below is a plan (theory: T1, T2 … in its order) and the most recent and most urgent of its work (work: W1, W2 …), each with its `status`. ecos lists that work for the plan's readers. Write what stands above that list.
 
-    - summary: two or three sentences, in the target's `language` and in plain text. Say what has happened lately, by what the work achieved, and what that means for this plan: what is possible now, what holds it up, or what comes next. Say only what the data shows. Name work by its id, and only where that helps. Name no other issue and no item of the theory, and give no counts or dates: ecos adds those.
+    - summary: two or three short sentences, in the target's `language` and in plain text. Say what has happened lately, by what the work achieved, and what that means for this plan: what is possible now, what holds it up, or what comes next. Say only what the data shows. Name work by its id, and only where that helps. Name no other issue and no item of the theory, and give no counts or dates: ecos adds those.
     - pairs: for each task that `refers` to no work, the work that clearly carries it out. Leave out all other items. Often there is no pair.
-
-    If a reviewer's answer follows, give only better pairs for what it calls wrong.
   expected_output: &summary_and_pairs >-
     JSON and nothing else, in this form but with ids of the data:
     {"pairs":[{"theory":"T901","work":["W901"]}],"summary":"…"}
@@ -49,10 +47,8 @@ matching updates:
   description: |-
     The data below is a plan (theory: T1, T2 … in its order), and the master issues that it links with their work that has ended (work: W1, W2 …). The `status` of each says whether it is new. ecos lists those states for the plan's readers. Write what stands above that list.
 
-    - summary: two or three sentences, in the target's `language` and in plain text. Say what has happened there, by what the work achieved, and what that means for this plan: which of its aims can go on, must wait or must be thought over. If something is new, speak of that alone. Say only what the data shows. Name work by its id. Name no other issue and no item of the theory, and give no counts or dates: ecos adds those.
+    - summary: two or three short sentences, in the target's `language` and in plain text. Say what has happened there, by what the work achieved, and what that means for this plan: which of its aims can go on, must wait or must be thought over. If something is new, speak of that alone. Say only what the data shows. Name work by its id. Name no other issue and no item of the theory, and give no counts or dates: ecos adds those.
     - pairs: for each item that `refers` to no work, the work that clearly carries it out. Leave out all other items. Often there is no pair.
-
-    If a reviewer's answer follows, give only better pairs for what it calls wrong.
   expected_output: *summary_and_pairs
 
 review:
