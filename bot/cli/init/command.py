@@ -37,7 +37,10 @@ from bot.vocabulary import IssueRef
 
 POLICY_VARIABLE = "ECOS_ECOSYSTEM"
 START_ARGUMENTS = "serve --poll"
-UPDATES_HINT = "To get an update proposed when a linked master issue changes, set `propose_updates: true` in that file."
+UPDATES_HINT = (
+    "To get an update proposed when a linked master issue changes, set `propose_updates: true` in that file. "
+    "Like a roll-up, it needs `ecos adopt`."
+)
 """The line that follows the path of a newly written policy, which has these updates off."""
 
 

@@ -205,7 +205,7 @@ class _FindingRenderer:
         The item is marked as inferred if the plan does not name it, and no sentence of a model shows that.
         """
         is_inferred = finding.item is not None and work.id not in finding.item.refers
-        remarks = []
+        remarks: list[str] = []
         if with_title or (is_inferred and work.id not in self.titled_ids):
             self.titled_ids.add(work.id)
             remarks += filter(None, [_quote_without_names(work.title, finding.works, (work.id,))])
