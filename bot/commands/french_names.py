@@ -20,8 +20,8 @@ FRENCH_NAMES: Mapping[str, tuple[str, ...]] = {
     "close": ("fermer", "fermez"),  # "ferme #3" also reads as "this closes #3"
     "merge": ("fusionner", "fusionne", "fusionnez"),
     "split": ("découper", "découpe", "découpez"),
-    "approve": ("approuver", "approuve", "approuvez"),
-    "reject": ("rejeter", "rejette", "rejetez"),
+    "approve": ("approuver", "approuve", "approuvez", "valider", "valide", "validez"),
+    "reject": ("rejeter", "rejette", "rejetez", "refuser", "refuse", "refusez"),
     "drafts": ("brouillons",),
     "undo": ("annuler", "annule", "annulez"),
 }

@@ -125,7 +125,10 @@ def parse_reads_code(text: str) -> bool:
 
 def _validate_model_name(name: str) -> str:
     if name != EXTRACTIVE and (len(name.split()) > 1 or not all(name.partition("/"))):
-        raise Misconfigured(f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model")
+        raise Misconfigured(
+            f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model. "
+            "For a gateway, that is openai/MODEL"
+        )
     return name
 
 

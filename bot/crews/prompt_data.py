@@ -7,6 +7,7 @@ start another; hidden text and characters are removed. It must never contain an 
 import json
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, TheoryFact, WorkFact
+from bot.crews.findings import counts_as_work
 from bot.text.passages import MAX_PASSAGE_CHARS
 from bot.text.plain import to_plain_line
 from bot.text.relations import get_canonical_relation_word
@@ -58,8 +59,12 @@ def _describe_work(fact: WorkFact) -> dict[str, object]:
         "relation": get_canonical_relation_word(fact.relation, fact.inverse),
         "pull_request": fact.pull_request,
         "body": to_plain_line(fact.body, MAX_PASSAGE_CHARS),
-        **_keep_texts_with_words(part_of=fact.part_of or "", status=fact.status),
+        **_keep_texts_with_words(part_of=fact.part_of or "", status=fact.status or _describe_end(fact)),
     }
+
+
+def _describe_end(fact: WorkFact) -> str:
+    return "" if counts_as_work(fact) else "dropped, never carried out"
 
 
 def _keep_texts_with_words(**texts: str) -> dict[str, str]:

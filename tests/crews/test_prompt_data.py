@@ -14,6 +14,7 @@ from bot.text.bot_address import is_hidden_character
 from bot.text.plain import to_plain_line
 from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs
+from tests.crews.plan import BRIEF
 from tests.crews.word_model import parse_data_block
 
 hostile = st.lists(
@@ -87,6 +88,14 @@ def test_sanitizing_text_strips_html_comments_and_hidden_characters_and_truncate
 def test_parsing_a_prompt_without_a_valid_data_block_raises(prompt: str) -> None:
     with pytest.raises(MalformedJson):
         parse_data_block(prompt)
+
+
+def test_prompt_data_says_which_work_was_dropped() -> None:
+    work = (replace(BRIEF.work[0], not_planned=True), *BRIEF.work[1:])
+
+    rows = parse_data_block(render_data_block(replace(BRIEF, work=work)))["work"]
+
+    assert [row["id"] for row in rows if row.get("status") == "dropped, never carried out"] == ["W1", "W8"]
 
 
 @pytest.mark.slow

@@ -329,7 +329,7 @@ def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
     assert next(words, None) is None, "every injection was said"
     assert [run.pairs for run in runs] == [(PlanWorkPair(T3, W3),)] * 4
     assert "“Offline mode”: FLUENCE#22 (“Rename the logo”, found by a model) is still open." in text
-    assert "“Message bus”: FLUENCE#20 is closed." in text, "the plan itself says so"
+    assert "1 line of the plan names its issue and agrees with it" in text, "the plan itself says so"
 
 
 def render_section_for_pairs(pairs: tuple[PlanWorkPair, ...]) -> str:

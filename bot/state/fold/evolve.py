@@ -53,7 +53,7 @@ from bot.state.model import State
 from bot.state.pending import WaitingCause
 from bot.vocabulary import Index, Instant, RepoId
 
-FOLD_VERSION = 12
+FOLD_VERSION = 13
 """The version of the fold's rules. Snapshots of another version are not used.
 
 Raise it whenever the same log would fold to a different state than before.

@@ -103,7 +103,8 @@ def test_doctor_reports_only_whether_model_key_is_set() -> None:
 
 def test_doctor_skips_crew_checks_with_single_warning_for_invalid_model_setting() -> None:
     assert told(ECOS_LLM="gibberish") == {
-        "crews": "warn not checked: ECOS_LLM is 'gibberish': give extractive, or provider/model"
+        "crews": "warn not checked: ECOS_LLM is 'gibberish': give extractive, or provider/model. "
+        "For a gateway, that is openai/MODEL"
     }
 
 

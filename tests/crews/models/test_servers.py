@@ -111,7 +111,7 @@ def test_response_schema_is_sent_and_answers_with_reasoning_or_extra_keys_are_ac
 
     assert (finished.engine, finished.pairs) == (DraftAuthorKind.CREW, ((T2, W2),))
     assert [schema["properties"]["pairs"]["items"]["required"] for schema in sent] == [
-        ["theory", "work"],
+        ["theory", "work", "how", "missing", "conflict"],
         ["theory", "right", "wrong", "why"],
     ]
 
@@ -122,7 +122,7 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
     asking: CrewHarness, provider: Provider, part: Part
 ) -> None:
     def parrot(messages: Messages) -> Reply:
-        example = re.findall(r'ids of the data:\s+(\{"pairs".*\]\})', messages[1]["content"])
+        example = re.findall(r'ids of the data[^:]*:\s+(\{"pairs".*\]\})', messages[1]["content"])
         return (
             make_completion_reply(example[0]) if identify_agent(messages) is part else answer_with_word_model(messages)
         )
@@ -135,13 +135,13 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
 
 
 @pytest.mark.long
-def test_empty_model_result_falls_back_to_matching_by_similar_words(asking: CrewHarness, provider: Provider) -> None:
+def test_empty_model_result_stands_although_similar_words_find_a_pair(asking: CrewHarness, provider: Provider) -> None:
     provider.behaviour = lambda _: make_completion_reply(make_matching_answer())
 
     finished = asking.run(make_crew_job())
 
-    assert finished.pairs == match_by_similar_words(PLAN) == ((T2, W2),)
-    assert (finished.engine, finished.trouble) == (DraftAuthorKind.TEMPLATE, "the model found no pair")
+    assert match_by_similar_words(PLAN) == ((T2, W2),)
+    assert (finished.pairs, finished.engine, finished.trouble) == ((), DraftAuthorKind.CREW, None)
 
 
 @pytest.mark.long

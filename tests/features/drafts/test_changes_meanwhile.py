@@ -1,6 +1,7 @@
 """What happens to a draft when permissions, repositories, linked work or comments change in the meantime."""
 
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
@@ -12,12 +13,14 @@ from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.features.drafts.drafts_harness import (
     DOCS,
+    count_written_drafts,
     list_draft_endings,
     list_plan_proposals,
     read_theory_section,
     start_with_plan,
     start_with_proposal,
 )
+from tests.features.drafts.model_harness import ScriptedModel
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
@@ -47,9 +50,9 @@ def followed(course: SimulationSettings | None = None) -> ReplicaHarness:
 
 
 def redrafting() -> ReplicaHarness:
-    """The facts of a section have changed, and a crew is at it."""
-    harness = followed(SLOW)
-    harness.act(acts.CloseIssue("anna", FLUENCE.repo, FLUENCE.number))
+    """A model's section has new work, and a crew is at it."""
+    harness = followed(replace(SLOW, crew=ScriptedModel()))
+    harness.create_issue("anna", "DevTools", "A theory of everything", "Part of gerivdb/WAZAA#29")
     while len(harness.jobs) < 2:
         assert harness.step()
     return harness
@@ -85,7 +88,7 @@ def test_running_draft_fails_when_a_cited_repository_is_deleted_or_made_private(
 def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     what: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def breaks(*_: object) -> None:
+    def breaks(*_: object, **__: object) -> None:
         raise KeyError(29)
 
     harness = start_with_plan()
@@ -123,8 +126,9 @@ def test_stop_command_during_a_redraft_leaves_the_section_unchanged() -> None:
     rest(harness)
 
     assert read_theory_section(harness) == before
-    harness.act(acts.ReopenIssue("anna", FLUENCE.repo, FLUENCE.number))
+    harness.act(acts.CloseIssue("anna", FLUENCE.repo, FLUENCE.number))
     rest(harness)
+    assert read_theory_section(harness) == before
     assert len(harness.jobs) == 2
 
 
@@ -161,4 +165,4 @@ def test_deleting_an_unrelated_comment_does_not_trigger_a_redraft() -> None:
         harness.act(acts.DeleteComment("stranger", comment))
         rest(harness)
 
-    assert len(harness.jobs) == 1
+    assert count_written_drafts(harness) == 1

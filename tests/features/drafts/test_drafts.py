@@ -56,7 +56,7 @@ def test_draft_requested_by_a_triager_is_inserted_after_a_writer_approves() -> N
 
     assert "eyes" in harness.list_own_reactions(asked)
     (text,) = list_plan_proposals(harness)
-    assert "[FLUENCE" in text, "its sources are links"
+    assert "[DevTools" in text, "its sources are links"
     assert "A theory of everything" in text
     assert read_theory_section(harness) is None, "nobody approved it yet"
 
