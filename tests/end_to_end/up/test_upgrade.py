@@ -9,6 +9,8 @@ from dataclasses import replace
 
 import pytest
 
+from bot.config.crews import find_crew_python
+from bot.crews.answers import Part
 from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
@@ -16,6 +18,9 @@ from bot.lab.sandbox.model.commits import tip
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.feature_tables.attempts import get_profile_account
+from bot.text.section import find_section
+from tests.crews.answering import make_matching_answer, make_review_answer
+from tests.crews.provider import Provider, identify_agent, make_completion_reply
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.up.laptop import AGENT
 from tests.promises.releases_harness import RELEASED, unpack_release
@@ -190,3 +195,39 @@ async def test_todays_runner_does_attempts_for_the_bot_of_a_release_and_says_onc
     assert output.count("The bot is older than this runner") == 1
     assert [len(laptop.scripts.starts(issue)) for issue in ISSUES] == [1, 1, 1]
     assert [len(laptop.list_pulls(repository)) for repository in ("core", "app")] == [1, 1]
+
+
+@pytest.mark.long
+async def test_section_of_a_release_is_renewed_with_its_pairs_while_the_model_is_down(laptop):
+    if not find_crew_python().exists():
+        pytest.skip("no crew environment: make setup")
+    variables = unpack_release("ad2be073", laptop.folder / "release")
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", "- [ ] Store harvests\n- [ ] Draw a chart")
+    laptop.act(acts.OpenIssue, "core", "Keep yields in a table", f"Part-Of: {PLAN}")
+    laptop.act(acts.OpenIssue, "core", "The chart's logo is blurred", f"Part-Of: {PLAN}")
+    answers = {
+        Part.MATCHING: make_matching_answer(T1=["W1"]),
+        Part.REVIEW: make_review_answer({"T1": ["W1"]}, {}),
+    }
+
+    def read_description():
+        return next(issue.body for issue in laptop.store.issues.values() if issue.title == "Harvest diary")
+
+    with Provider(lambda messages: make_completion_reply(answers[identify_agent(messages)])) as provider:
+        laptop.environment |= provider.environment
+        released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+        async with released.up("--yes", "--adopt", "--no-browser") as old:
+            await old.says("Ctrl-C")
+            await run_released_command(released, "docs", "--link-theory", "--auto-update", "--issue", PLAN)
+            await run_released_command(released, "approve")
+            await old.until(lambda: "found by a model) is still open" in read_description())
+
+    async with laptop.up("--yes", "--no-browser") as new:
+        await new.says("Ctrl-C")
+        laptop.act(acts.CloseIssue, "core", 2)
+        await new.until(lambda: "is closed" in read_description())
+
+    section = find_section(read_description(), "link-theory")
+    assert (section.intact, read_description().count("ecos:section")) == (True, 1)
+    assert "(“Keep yields in a table”, found by a model) is closed" in section.content
+    assert "found by its words" not in section.content
