@@ -7,7 +7,7 @@ too.
 
 import json
 from collections.abc import Iterator
-from dataclasses import asdict, fields, is_dataclass
+from dataclasses import MISSING, Field, asdict, fields, is_dataclass
 from enum import StrEnum
 from types import NoneType
 from typing import Any, NewType, NoReturn, TypeVar, cast, get_args, get_origin, get_type_hints
@@ -70,10 +70,21 @@ def serialize_dataclass(record: Any) -> str:
 
     It is not escaped to ASCII, since a text full of emoji would then exceed :data:`MAX_JSON_LENGTH`.
     """
-    data = asdict(
-        record, dict_factory=lambda pairs: {key: value for key, value in pairs if value or key not in _OPTIONAL_KEYS}
-    )
-    return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
+    return json.dumps(_convert_to_json(record), ensure_ascii=False, separators=(",", ":"))
+
+
+def _convert_to_json(value: Any) -> object:
+    if isinstance(value, tuple):
+        return [_convert_to_json(item) for item in value]
+    if not is_dataclass(value):
+        return value
+    written_fields = (field for field in fields(value) if getattr(value, field.name) or not _is_optional(field))
+    return {field.name: _convert_to_json(getattr(value, field.name)) for field in written_fields}
+
+
+def _is_optional(field: Field[Any]) -> bool:
+    # Another type may need a field of the same name.
+    return field.name in _OPTIONAL_KEYS and field.default is not MISSING
 
 
 def parse_brief(text: str) -> Brief:
@@ -161,9 +172,9 @@ def _convert_dataclass(kind: type[Noun], value: object, path: str) -> Noun:
     names = [field.name for field in fields(cast("Any", kind))]
     if not isinstance(value, dict):
         _raise_mismatch(path, "an object with " + ", ".join(map(_describe_value, names)), _describe_value(value))
-    for name in names:
-        if name not in value and name not in _OPTIONAL_KEYS:
-            _raise_mismatch(path, f"the key {_describe_value(name)}", "none")
+    for field in fields(cast("Any", kind)):
+        if field.name not in value and not _is_optional(field):
+            _raise_mismatch(path, f"the key {_describe_value(field.name)}", "none")
     for key in value:
         if key not in names:
             _raise_mismatch(path, "no keys but " + ", ".join(map(_describe_value, names)), _describe_value(key))
