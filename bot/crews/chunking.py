@@ -22,7 +22,7 @@ from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId
 
 ANSWER_TOKENS_PER_ITEM = 40
-"""The average length of what a model writes about one item of a document. Most items get no sentence."""
+"""An estimate of how much a model writes about one item of a document. Many items get no sentence."""
 
 
 def divide_brief(

@@ -90,7 +90,7 @@ def test_answer_without_a_pair_is_the_models_judgement_and_words_add_nothing():
 
 
 @pytest.mark.parametrize("line", [make_task_fact(1, "Hash chain", False, 1), make_task_fact(1, "Hash chain", False)])
-def test_line_that_names_an_item_gets_no_work_by_its_words_and_passes_it_to_no_other(line):
+def test_line_that_names_an_item_gets_no_work_by_its_words(line):
     theory = (
         replace(line, names_other_work=not line.refers),
         make_task_fact(2, "Check the chain of the hash tool", False),

@@ -36,9 +36,7 @@ def list_linked_work(target: IssueId, state: State) -> tuple[IssueId, ...]:
 
 
 def list_source_items(target: IssueId, state: State) -> tuple[IssueId, ...]:
-    """List the items that a draft about ``target`` would depend on now: itself, and the linked work that fits
-    into a brief.
-    """
+    """List ``target`` and the linked work that fits into a brief, without the parts of that work."""
     return (target, *list_linked_work(target, state)[:MAX_WORK_ITEMS])
 
 

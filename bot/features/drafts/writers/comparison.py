@@ -31,7 +31,8 @@ class ComparedWork:
 class Comparison:
     """The pairs and sentences that a section shows, with what their ids mean.
 
-    The log has it as JSON. It holds no text of the work, so it is not erased with an item as the brief is.
+    The log has it as JSON, beside the section's text. Like that text, and unlike the brief, it is not erased when
+    work is deleted. It has the model's sentences, but no title or description of any work.
     """
 
     theory: tuple[TheoryFact, ...]
