@@ -46,7 +46,7 @@ from benchmarks import (
 )
 from benchmarks.harness import machine
 from benchmarks.harness.size import FULL, TINY, Size
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "whole-path": whole_path.run,

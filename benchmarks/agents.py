@@ -23,12 +23,12 @@ from benchmarks.harness.waiting import measure_waiting
 from benchmarks.inputs import sandbox
 from benchmarks.inputs.delivery import Template, template
 from benchmarks.servers.backlog import REPOSITORIES, ready
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.vocabulary import RepoName
 from bot.config.folder import get_operator_token_path
 from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.vocabulary import RepoName
 from bot.work.ranking import find_open_items, group_by_status
 from bot.work.status import build_work_for_readers
 

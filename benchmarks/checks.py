@@ -11,10 +11,10 @@ import structlog
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.vocabulary import RepoName
-from tests.features.checks.harness import build_store_with_pulls, count_conclusions
+from tests.features.pulls.checks.harness import build_store_with_pulls, count_conclusions
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 MINUTE = 60_000

@@ -11,13 +11,13 @@ from typing import Any
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Position, RaftSnapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import RaftMessage
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.roles import RaftRole
-from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
 PAYLOAD = b"x" * 200

@@ -15,11 +15,11 @@ from bot.api.arguments import TokenRow
 from bot.api.event_stream import MAX_READERS_PER_TOKEN
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
+from bot.app.operations import ADD_TOKEN, TOOLS
 from bot.config.folder import get_operator_token_path
-from bot.features.claims.tools.arguments import Ready
 from bot.lab.sandbox import acts, shell
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
-from bot.operations import ADD_TOKEN, TOOLS
+from bot.runner_api.agent_tools import Ready
 from bot.system.clock import wall_clock
 
 _REQUEST = "GET /events?type=linked HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n"

@@ -24,6 +24,7 @@ from benchmarks.harness.process import python
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.servers.timed_ecos import UNPACED
+from bot.basics.vocabulary import HOUR, Instant
 from bot.github.limits import MINUTE, SECOND
 from bot.github.pacer import READ_POINTS, WRITE_POINTS
 from bot.lab.runs.lab import TOKEN
@@ -32,7 +33,6 @@ from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.routes import route_of
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import write_private_file
-from bot.vocabulary import HOUR, Instant
 
 SENTENCE = "Name the licence in the README"
 SCRIPT = ("sh", "-c", "echo 'Licence: MIT' >> README.md")

@@ -20,17 +20,17 @@ from benchmarks.harness import machine, peers
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.log.history import Change, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
-from bot.replica import DEDUPLICATED_KINDS
+from bot.replica.assembly import DEDUPLICATED_KINDS
 from bot.state.fold import evolve, facts
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 CHUNK = 10_000
 GROUP = 512

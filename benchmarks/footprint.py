@@ -17,6 +17,7 @@ from benchmarks.harness.process import TIMEOUT, Process, free_port
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox as town
+from bot.basics.vocabulary import Instant
 from bot.lab import sandbox
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.journal import Delivered
@@ -24,7 +25,6 @@ from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import Story, load_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant
 
 STORY = Path(sandbox.__file__).parent / "stories/first.yml"
 QUIET = 3.0

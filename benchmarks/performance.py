@@ -11,10 +11,11 @@ from benchmarks import fold
 from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
-from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
-from bot.features.performance.report import WORK_METRICS, build_performance_report
-from bot.features.performance.samples import SampleCollector
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR
+from bot.features.agents.claims.facts import ClaimEnded, End, ItemClaimed
+from bot.features.oversight.performance.report import WORK_METRICS, build_performance_report
+from bot.features.oversight.performance.samples import SampleCollector
 from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved
 from bot.record.inbound import CommentWritten
@@ -22,7 +23,6 @@ from bot.record.payload import Decided, Payload, Received
 from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.vocabulary import HOUR
 
 
 def run(size: Size) -> dict[str, Any]:

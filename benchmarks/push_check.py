@@ -12,6 +12,7 @@ from typing import Any, cast
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
+from bot.basics.vocabulary import Instant, IssueRef, RepoId, RepoName
 from bot.lab.git_hosting.repositories import Repositories, plain_environment
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.tree import Entry
@@ -23,7 +24,6 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import Instant, IssueRef, RepoId, RepoName
 
 SECRET = "q7Zk2-key-of-the-model-9Xw4"
 RULES = PublishRules(SecretScanner([SECRET]))

@@ -17,6 +17,7 @@ from tempfile import TemporaryDirectory
 
 from benchmarks.commit_test import REPOSITORY, build_tester
 from benchmarks.push_check import REPO, run_git
+from bot.basics.vocabulary import RepoName
 from bot.config.document import read_document
 from bot.github.port import Call, GitHubAnswer
 from bot.runner.agents.launch import format_command
@@ -35,7 +36,6 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.wording import explain_failed_run
 from bot.toolchains.proposals.selection import CommandList
-from bot.vocabulary import RepoName
 
 _BASE, _HARMLESS, _BREAK = "base", "harmless", "break"
 """The branches of the scratch copy. The last two are named after their patches."""

@@ -18,9 +18,9 @@ from benchmarks.harness.process import Process, free_port, python
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.wire import Request, Response, Webhook
-from bot.vocabulary import Instant
 
 TIMEOUT = 30.0
 WARM_UP = 5

@@ -21,7 +21,7 @@ from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.web import Dashboard
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.runs.joint_harness import API, WEB
+from tests.features.agents.runs.joint_harness import API, WEB
 
 LINES_PER_FILE = 200
 FILES_PER_ISSUE = {"plan": 2, "ten times the lines": 20}

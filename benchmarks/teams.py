@@ -10,13 +10,14 @@ from typing import Any
 
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import TINY, Size
+from bot.basics.vocabulary import AssignmentAlgorithm
 from bot.config.crews import find_crew_python
 from bot.crews.settings import CrewSettings
-from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix
-from bot.features.claims.teams.formation import form_team
-from bot.features.claims.teams.model import AssignableTask, AssignableWorker, AssignmentAlgorithm, TeamCriteria
-from bot.features.claims.teams.planner import TeamPlanner
-from bot.features.claims.teams.solver_process import SolverProcess
+from bot.features.agents.teams.fit import MAX_FIT, compute_fit_matrix
+from bot.features.agents.teams.formation import form_team
+from bot.features.agents.teams.model import AssignableTask, AssignableWorker, TeamCriteria
+from bot.features.agents.teams.planner import TeamPlanner
+from bot.features.agents.teams.solver_process import SolverProcess
 
 SKILLS = [f"skill-{n}" for n in range(12)]
 REPOSITORIES = [f"repo-{n}" for n in range(22)]

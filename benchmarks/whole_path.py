@@ -26,9 +26,10 @@ from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import instant_agent
 from benchmarks.push_check import run_git
-from bot.app import ReplicaTimeouts
-from bot.features.drafts.table import list_open_drafts
-from bot.features.merging.check_verdict import CHECKS_GRACE_PERIOD
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import RepoId, RepoName
+from bot.features.plans.drafts.table import list_open_drafts
+from bot.features.pulls.merging.check_verdict import CHECKS_GRACE_PERIOD
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import MACHINE, OWNER, PROFILE, Lab, Runner, run_lab, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
@@ -36,7 +37,6 @@ from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import RepoId, RepoName
 
 LIBRARY = "api"
 APP = "web"

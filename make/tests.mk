@@ -16,7 +16,7 @@ FOLDERS.simulation := lab/simulation consensus
 FOLDERS.replica := replica orchestrator promises
 FOLDERS.properties := properties work record state text fuzz
 FOLDERS.processes := end_to_end cli
-FOLDERS.groups := faults cluster log api messaging features/sessions
+FOLDERS.groups := faults cluster log api messaging features/agents/sessions
 FOLDERS.merges := runner/mornings
 FOLDERS.talk := runner/talk
 FOLDERS.github := lab/from_github
@@ -57,7 +57,7 @@ test-faults: setup ## groups of processes under kills, freezes, bad disks and cu
 	ECOS_LONG=1 $(PYTEST) tests/faults
 
 test-sessions: setup clients ## Yjs clients edit a session while replicas are cut off and killed (needs npm); SEED=2 for other faults
-	ECOS_LONG=1 $(PYTEST) tests/features/sessions/test_under_faults.py
+	ECOS_LONG=1 $(PYTEST) tests/features/agents/sessions/test_under_faults.py
 
 test-browser: setup $(CLIENTS)/browser/.installed ## the demo and its dashboard in Chromium (needs npm); PICTURES=docs writes the pictures
 	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_*browser.py tests/end_to_end/up/test_by_clicks.py
@@ -98,10 +98,10 @@ theory: setup ## how well the model in ECOS_LLM links labelled design documents 
 	@$(BIN)/python -m tests.crews.theory_judge $(or $(DOCUMENTS),$(error make theory needs DOCUMENTS=FOLDER: see tests/crews/theory_judge.py))
 
 related: setup ## how often /ecos related finds a known partner in recorded repositories
-	@$(BIN)/python -m tests.features.suggestions.recorded
+	@$(BIN)/python -m tests.features.plans.suggestions.recorded
 
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
-	@$(BIN)/python -m tests.features.drafts.research.judge
+	@$(BIN)/python -m tests.features.plans.drafts.research.judge
 
 SECONDS ?= 600
 READERS ?= links commands plans papers configuration updates

@@ -22,7 +22,7 @@ from httpx._config import DEFAULT_TIMEOUT_CONFIG
 from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.lab.demo import run as demo
 from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.record import codec

@@ -11,13 +11,13 @@ from types import SimpleNamespace
 
 import uvicorn.server
 
-from bot import replica_lifecycle
-from bot.app import ReplicaTimeouts
+from bot.app import lifecycle
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import Duration
 from bot.cli.client import awake
-from bot.features.merging import check_verdict, judge, worker
+from bot.features.pulls.merging import check_verdict, judge, worker
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
-from bot.vocabulary import Duration
 
 UVICORN_SPEEDUP_FACTOR = 5
 
@@ -44,4 +44,4 @@ def shorten_bot_intervals() -> None:
     awake.POLL_INTERVAL_SECONDS = 0.5
     polling = replace(PACE, active=often, quiet=often)
     loop = replace(TIMEOUTS.loop, roll_up_gap=often, timeouts=ReplicaTimeouts().loop.timeouts)
-    replica_lifecycle.ReplicaTimeouts = partial(ReplicaTimeouts, github=TIMEOUTS.github, loop=loop, polling=polling)
+    lifecycle.ReplicaTimeouts = partial(ReplicaTimeouts, github=TIMEOUTS.github, loop=loop, polling=polling)

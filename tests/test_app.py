@@ -9,8 +9,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.app import Bot
-from bot.errors import Outage
+from bot.app.wiring import Bot
+from bot.basics.errors import Outage
 from bot.lab.sandbox import acts
 from bot.log import snapshots
 from bot.log.history import StoredSnapshot
@@ -120,13 +120,13 @@ async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
 def test_bot_starts_without_toolchains_planners_and_jwt() -> None:
     program = "import sys, bot.cli.admin.serve; print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
-    unwanted = {"bot.toolchains.table", "bot.features.split.lookups", "bot.crews.split.planner_task", "jwt"}
+    unwanted = {"bot.toolchains.table", "bot.features.agents.split.lookups", "bot.crews.split.planner_task", "jwt"}
 
     assert unwanted.intersection(loaded) == set()
 
 
 def test_bot_that_reads_manifests_loads_nothing_to_write_them_or_for_websockets() -> None:
-    program = "import sys, bot.cli.admin.serve, bot.features.plan_finder.uses.updater; print(*sys.modules)"
+    program = "import sys, bot.cli.admin.serve, bot.features.upkeep.plan_finder.uses.updater; print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
 
     assert {"tomlkit", "websockets"}.intersection(loaded) == set()

@@ -38,17 +38,26 @@ BREACHES = {
     "a clock in the simulation": Breach("bot/lab/simulation/now.py", "import time", "simulation"),
     "a socket in the world of the sandbox": Breach("bot/lab/sandbox/leak.py", "import socket", "pure"),
     "state looks up to the orchestrator": Breach("bot/state/up.py", "import bot.orchestrator", "layers"),
-    "the log's format imports the list of features": Breach("bot/record/codec.py", "import bot.feature_list", "layers"),
-    "the server imports the lab": Breach("bot/app.py", "import bot.lab.sandbox.world", "lab"),
+    "the log's format imports the list of features": Breach(
+        "bot/record/codec.py", "import bot.features.feature_list", "layers"
+    ),
+    "the server imports the lab": Breach("bot/app/wiring.py", "import bot.lab.sandbox.world", "lab"),
     "siblings meet": Breach("bot/state/sideways.py", "import bot.commands", "layers"),
     "an undeclared package": Breach("bot/utils.py", "", "layers"),
     "a cycle": Breach("bot/text/ring.py", "import bot.text.ring_too", "cycles", also="bot/text/ring_too.py"),
     "one rule knows another": Breach("bot/orchestrator/rules/new.py", "import bot.orchestrator.rules.link", "rules"),
     "a rule of sessions imports their documents": Breach(
-        "bot/features/sessions/rules.py", "import bot.features.sessions.yjs.service", "tools"
+        "bot/features/agents/sessions/rules.py", "import bot.features.agents.sessions.yjs.service", "tools"
     ),
-    "the core knows a feature by name": Breach("bot/api/favourite.py", "import bot.features.mute.feature", "listed"),
-    "one feature knows another": Breach("bot/features/labels/nosy.py", "import bot.features.mute.feature", "features"),
+    "the core knows a feature by name": Breach(
+        "bot/api/favourite.py", "import bot.features.upkeep.mute.feature", "listed"
+    ),
+    "one feature knows another": Breach(
+        "bot/features/upkeep/undo/nosy.py", "import bot.features.upkeep.mute.feature", "upkeep"
+    ),
+    "a merge knows its review": Breach(
+        "bot/features/pulls/merging/nosy.py", "import bot.features.oversight.review.data", "features"
+    ),
     "the reader knows githubkit": Breach("bot/github/reader.py", "import githubkit", "githubkit"),
     "the server's routes import the real client": Breach("bot/api/shortcut.py", "import bot.github.client", "shells"),
     "the orchestrator opens the ledger": Breach("bot/orchestrator/shortcut.py", "import bot.log.ledger", "shells"),

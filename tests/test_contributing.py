@@ -29,11 +29,11 @@ SLOW = {"ecos-deadline": "60000"}
 
 EDITS = (
     (
-        "bot/feature_list.py",
+        "bot/features/feature_list.py",
         "\nfrom bot.orchestrator",
         "\nfrom bot.features.wave.feature import WAVE\nfrom bot.orchestrator",
     ),
-    ("bot/feature_list.py", "\n)\n", "\n    WAVE,\n)\n"),
+    ("bot/features/feature_list.py", "\n)\n", "\n    WAVE,\n)\n"),
     (
         "bot/orchestrator/rules/ruleset.py",
         f"RULES_VERSION = {RULES_VERSION}\n",
@@ -106,7 +106,7 @@ REPLAY = """
 import pickle, sys
 from pathlib import Path
 from bot.orchestrator.decide.replay import replay_decisions
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 
 register_features()
 entries = pickle.loads(Path(sys.argv[1]).read_bytes())
@@ -175,9 +175,9 @@ def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() ->
         f"{FOLDER}/",
         "bot/cli/index.py",
         "bot/features/",
-        "bot/features/drafts/purposes.py",
-        "bot/features/labels/",
-        "bot/features/mute/",
+        "bot/features/plans/drafts/purposes.py",
+        "bot/features/plans/labels/",
+        "bot/features/upkeep/mute/",
         "bot/orchestrator/feature.py",
         "docs/reference/commands.md",
         "tests/promises/surface/",

@@ -9,19 +9,19 @@ import pytest
 
 from bot.api.arguments import Arguments, CommandLineOption
 from bot.api.operation import CallerRight, Tool
+from bot.app.operations import OPERATIONS
 from bot.cli.operations import build_click_parameters
-from bot.operations import OPERATIONS
 
-HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.feature_list", "bot.state.model")
+HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.features.feature_list", "bot.state.model")
 
 
 @pytest.mark.slow
 def test_importing_operations_table_loads_no_handler_module() -> None:
-    code = "import sys, bot.operations; print(*sys.modules)"
+    code = "import sys, bot.app.operations; print(*sys.modules)"
 
     loaded = subprocess.check_output([sys.executable, "-c", code], text=True).split()
 
-    assert "bot.features.links.operations" in loaded
+    assert "bot.features.plans.links.operations" in loaded
     assert [name for name in loaded if name in HANDLERS or name.endswith(".service")] == []
 
 

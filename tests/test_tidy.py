@@ -35,7 +35,7 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
     ),
     "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),
     "bot.lab.runs.importing": (set(), "the tests of a story's repositories, in another process"),
-    "bot.operations": (
+    "bot.app.operations": (
         {
             ".".join(file.relative_to(ROOT).with_suffix("").parts)
             for file in (ROOT / "bot/features").rglob("operations.py")
@@ -71,7 +71,7 @@ LIMIT_IN_SECONDS = r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks imp
 LIMITS_IN_SECONDS = {
     "tests/runner/earlier_tests/test_extra_run.py": "the profile's time limit is what it tests",
     "tests/runner/testing/test_red_bases.py": "the command never ends, so the profile's time limit always ends it",
-    "tests/features/drafts/research/test_services.py": "its server never answers, so the limit always ends the request",
+    "tests/features/plans/drafts/research/test_services.py": "its server never answers, so the limit always applies",
     "tests/api/test_parked_command.py": "a minute of virtual time",
     "tests/api/test_slow_clients.py": "the test moves the clock, for clients that never go on",
     "tests/cluster/etcd_group.py": "an hour",

@@ -10,6 +10,7 @@ from pathlib import Path
 from immutables import Map
 
 from benchmarks.harness.skipping_clock import SkippingClock
+from bot.basics.vocabulary import Instant, RepoName, Visibility
 from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.runs.lab import TOKEN
 from bot.lab.sandbox import shell
@@ -21,7 +22,6 @@ from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Answer, Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, RepoName, Visibility
 
 OWNER = "noor"
 _NO_LIMITS = Limits(per_hour=sys.maxsize // 10**6, content_per_minute=None, content_per_hour=None)

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from time import monotonic_ns, time_ns
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 _SKIPPED_NS, _HOLDS = range(2)
 _QUIET_SECONDS = 0.001

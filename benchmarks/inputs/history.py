@@ -5,18 +5,7 @@ Cheap to make and the same in every run: it uses counters, not random numbers.
 
 from collections.abc import Iterator
 
-from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.record.action import RefreshItemAspect, make_action_id
-from bot.record.fact import CommandsHandled, Fact, ItemObserved, LinkEvidenceStated
-from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
-from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
-from bot.record.payload import Attempting, Decided, Done, Payload, Received
-from bot.record.text import Span
-from bot.state import keys
-from bot.state.model import State
-from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
-from bot.vocabulary import (
+from bot.basics.vocabulary import (
     CommentId,
     DeliveryId,
     InstallationId,
@@ -33,6 +22,17 @@ from bot.vocabulary import (
     UserId,
     Visibility,
 )
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.record.action import RefreshItemAspect, make_action_id
+from bot.record.fact import CommandsHandled, Fact, ItemObserved, LinkEvidenceStated
+from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
+from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
+from bot.record.payload import Attempting, Decided, Done, Payload, Received
+from bot.record.text import Span
+from bot.state import keys
+from bot.state.model import State
+from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
 
 REPOSITORIES, ISSUES = 22, 500
 START = Instant(1_772_442_000_000)

@@ -9,12 +9,12 @@ from typing import Any
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox.limits import Limits
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 
 APP_ID, SECRET = 4242, "a secret for benchmarks"
 REPO = RepoName("Codertocat", "Hello-World")

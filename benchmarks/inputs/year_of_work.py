@@ -10,21 +10,7 @@ from pathlib import Path
 from random import Random
 
 from benchmarks.inputs.sandbox import SPEAKER, Town
-from bot.log.history import Change, LogSlot, Vote
-from bot.log.ledger import Ledger
-from bot.log.salts import generate_salt
-from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.record import codec
-from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
-from bot.record.inbound import ItemRefreshSweepDue
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
-from bot.record.observed import AppIdentitySeen, DecisionObservations
-from bot.record.payload import Decided, Received
-from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
-from bot.record.text import Place, Text, make_salted_text
-from bot.replica import DEDUPLICATED_KINDS
-from bot.system.clock import wall_clock
-from bot.vocabulary import (
+from bot.basics.vocabulary import (
     DAY,
     Index,
     Instant,
@@ -39,6 +25,20 @@ from bot.vocabulary import (
     Term,
     UserId,
 )
+from bot.log.history import Change, LogSlot, Vote
+from bot.log.ledger import Ledger
+from bot.log.salts import generate_salt
+from bot.orchestrator.rules.ruleset import RULES_VERSION
+from bot.record import codec
+from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
+from bot.record.inbound import ItemRefreshSweepDue
+from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.observed import AppIdentitySeen, DecisionObservations
+from bot.record.payload import Decided, Received
+from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
+from bot.record.text import Place, Text, make_salted_text
+from bot.replica.assembly import DEDUPLICATED_KINDS
+from bot.system.clock import wall_clock
 
 REPOSITORIES = tuple(f"{'private' if nth % 4 == 3 else 'part'}-{nth}" for nth in range(20))
 BATCH = 50

@@ -15,9 +15,11 @@ import uvloop
 
 from benchmarks.servers.run import until_told
 from benchmarks.servers.unpaced_bot import UNPACED
-from bot.app import Bot
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import Bot
+from bot.basics.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
 from bot.config.settings import read_settings
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.log.salts import generate_salt
 from bot.record import codec
 from bot.record.entry import Proposal
@@ -25,10 +27,8 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, make_salted_text
-from bot.replica_lifecycle import run_replica
 from bot.state.model import Repository
 from bot.system.clock import wall_clock
-from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
 
 REPOSITORIES = tuple(f"part-{nth}" for nth in range(10))
 CHANGES = 10

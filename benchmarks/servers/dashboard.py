@@ -16,7 +16,9 @@ import structlog
 import uvloop
 
 from benchmarks.servers.run import until_told
-from bot.app import Bot
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import Bot
+from bot.basics.vocabulary import DeliveryId, ItemState
 from bot.config.settings import read_settings
 from bot.log.salts import generate_salt
 from bot.record import codec
@@ -24,10 +26,8 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Place, Text, make_salted_text
-from bot.replica_lifecycle import run_replica
 from bot.state.repo_settings import list_masters_in_order
 from bot.system.clock import wall_clock
-from bot.vocabulary import DeliveryId, ItemState
 
 PAUSE, TICK = 0.1, 0.005
 

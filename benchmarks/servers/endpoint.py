@@ -13,12 +13,12 @@ from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
 from bot.api.routes import WebhookRouter
-from bot.feature_list import register_features
+from bot.basics.vocabulary import Instant, ReplicaId
+from bot.features.feature_list import register_features
 from bot.log.ledger import Ledger
 from bot.log.salts import generate_salt
 from bot.log.solo import SoloLog
-from bot.replica import DEDUPLICATED_KINDS
-from bot.vocabulary import Instant, ReplicaId
+from bot.replica.assembly import DEDUPLICATED_KINDS
 from bot.webhooks.endpoint import WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
 from bot.webhooks.translate import Texts

@@ -13,8 +13,8 @@ import uvloop
 
 from benchmarks.servers.run import until_told
 from benchmarks.servers.unpaced_bot import UNPACED
+from bot.app.lifecycle import run_replica
 from bot.config.settings import read_settings
-from bot.replica_lifecycle import run_replica
 
 
 async def serve() -> list[float]:

@@ -13,8 +13,28 @@ import uvloop
 
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures
-from bot.feature_list import register_features
-from bot.features.rollup.layout import render_roll_up
+from bot.basics.vocabulary import (
+    CommentId,
+    DeliveryId,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    ItemKind,
+    ItemState,
+    Permission,
+    Relation,
+    ReplicaId,
+    RepoId,
+    RepoName,
+    Term,
+    TextId,
+    UserId,
+    Visibility,
+)
+from bot.features.feature_list import register_features
+from bot.features.plans.rollup.layout import render_roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer
 from bot.log.memory import MemoryHistory
@@ -44,26 +64,6 @@ from bot.record.policy import Policy
 from bot.record.text import Span
 from bot.state.fold import facts
 from bot.state.model import State
-from bot.vocabulary import (
-    CommentId,
-    DeliveryId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    ReplicaId,
-    RepoId,
-    RepoName,
-    Term,
-    TextId,
-    UserId,
-    Visibility,
-)
 
 REPOSITORIES, ISSUES = 1_000, 100
 START = Instant(1_772_442_000_000)

@@ -15,6 +15,8 @@ import structlog
 import uvloop
 
 from benchmarks.servers.proposer import PAYLOAD, Proposer
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.cluster.etcd.founding import upload_log
 from bot.cluster.mesh.certificates import TlsCredentials
@@ -28,14 +30,12 @@ from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import KEY_BYTES, Ed25519Keys, derive_public_key
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
-from bot.errors import Outage
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.log.port import ConsensusEngine, Log
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.system.garbage_collector import freeze_and_tune_collector
-from bot.vocabulary import Instant, ReplicaId
 
 KIND = "received"
 KEYS = map(str, count(time.time_ns()))

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from benchmarks.inputs import sandbox as town
 from benchmarks.servers.run import until_told
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox import shell
-from bot.vocabulary import Instant
 
 
 async def sandbox(port: int, key: str, arguments: list[str]) -> None:

@@ -9,13 +9,13 @@ from pathlib import Path
 import structlog
 
 from benchmarks.servers.run import until_told
-from bot.app import ReplicaTimeouts
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import Duration
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
-from bot.replica_lifecycle import run_replica
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import Duration
 
 ENDLESS = 10**9
 UNPACED = ReplicaTimeouts(

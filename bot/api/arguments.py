@@ -4,8 +4,8 @@ from typing import Annotated, Any, Literal, NamedTuple, TypedDict, cast
 
 from msgspec import Meta, Struct
 
+from bot.basics.errors import UserMistake
 from bot.config.messaging import EVENTS_TOPIC, QUEUES
-from bot.errors import UserMistake
 
 JsonObject = dict[str, Any]
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]

@@ -6,8 +6,9 @@
 from abc import ABC, abstractmethod
 from typing import Literal, TypedDict
 
-from bot.errors import Outage
-from bot.frozen import dataclass, replace
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 from bot.github.own.agent_mark import has_agent_mark
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
@@ -19,7 +20,6 @@ from bot.state.feature_tables.approvals import (
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text, strip_invisible_characters
-from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
 """The kind of author that a text has: a person with triage rights, an agent, or anybody else."""

@@ -6,8 +6,9 @@ from immutables import Map
 
 from bot.api.arguments import ItemRow
 from bot.api.attributed_text import AttributedText, TextTrustChecker
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -23,7 +24,6 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.mentions import parse_single_item_reference
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.work.reasons import StatusReason
 from bot.work.status import WorkModel
 from bot.work.texts import render_reason

@@ -7,8 +7,9 @@ from contextlib import suppress
 from bot.api.caller import build_caller
 from bot.api.masking import mask_incoming
 from bot.api.operation import CallerRight, HandlerParts, Operation, Params, Result
-from bot.errors import Outage, UserMistake
-from bot.frozen import dataclass
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS, append_with_retry
 from bot.orchestrator.runtime.ports import Ports
@@ -18,11 +19,10 @@ from bot.record.inbound import FeatureInbound
 from bot.record.message import Message
 from bot.record.payload import Done, Failed, Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 from bot.state.feature_tables.claims import Claim, list_agent_claims
 from bot.system.tasks import wait_for
 from bot.text.fingerprints import Fingerprint
-from bot.vocabulary import IssueId
 
 CLAIM_ENDED_TEXT = "the claim of your issue has ended, and with it this token: stop working"
 

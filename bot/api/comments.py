@@ -4,9 +4,10 @@ from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.api.remarks import ThreadReader, has_words_for_thread, list_remarks, strip_remarks_for_others
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueId
 from bot.commands.parser import parse_commands
-from bot.errors import Outage
-from bot.frozen import dataclass, replace
 from bot.github import changes
 from bot.github.changes import ChangedComment, Review
 from bot.github.feedback import LineComment
@@ -19,7 +20,6 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.vocabulary import CommentId, InstallationId, Instant, IssueId
 
 Send = Callable[[Call], Awaitable[Outcome]]
 AnyComment = Comment | ChangedComment | Review

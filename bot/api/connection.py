@@ -16,7 +16,7 @@ from time import monotonic
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from uvicorn.server import ServerState
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.system.files import get_open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, ClientQuota, get_client_address
 

@@ -8,8 +8,8 @@ import httpx
 
 from bot.api.rpc.caller import BotAddress, build_response_error
 from bot.api.rpc.client import build_unreachable_error, convert_httpx_response, create_http_client
+from bot.basics.errors import Outage, UserMistake
 from bot.config.messaging import EVENTS_TOPIC
-from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
 from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.formats import CLOUD_EVENTS

@@ -15,9 +15,9 @@ from starlette.types import Receive, Scope, Send
 
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.api.http import HEADERS_BY_STATUS, catch_up_with_group, run_while_connected
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import dataclass
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
-from bot.frozen import dataclass
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.events.event import FeedEvent, parse_event_types

@@ -5,11 +5,11 @@ out work.
 import asyncio
 from collections.abc import Callable
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.messaging.group import LEADER_POLL_SECONDS, MAJORITY_CHECK_SECONDS, ReplicaGroup
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.runtime.freshness import LeaderReport
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 
 POLL_INTERVAL_SECONDS = 1.0
 """The time between two questions to the same leader, while nothing is stale."""

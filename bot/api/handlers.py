@@ -9,8 +9,9 @@ from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
 from bot.api.caller import Caller
 from bot.api.operator import INVALID_REQUEST_TEXT
-from bot.errors import BrokenInvariant, Outage, UserMistake
-from bot.frozen import dataclass
+from bot.basics.errors import BrokenInvariant, Outage, UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import InstallationId, TextId
 from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
@@ -31,9 +32,8 @@ from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.leaving import LeaveThreadRequested
 from bot.record.message import MistakeNoted
 from bot.record.payload import Received, TextsErased, UnparkChoice, Unparked
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 from bot.system.tasks import wait_for
-from bot.vocabulary import InstallationId, TextId
 from bot.work.plan import compute_progress
 
 ANSWER_TIMEOUT_SECONDS = 30.0

@@ -10,7 +10,7 @@ from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_l
 from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.log.port import ConsensusLog, ReplicaRole
 from bot.system.supervisor import TaskSupervisor
 

@@ -10,8 +10,8 @@ from starlette.types import Message, Receive, Scope
 
 from bot.api.arguments import get_wait_seconds
 from bot.api.connection import STREAMING_SCOPE_KEY
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
 from bot.messaging.group import ReplicaGroup
 from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected

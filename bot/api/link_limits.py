@@ -1,9 +1,9 @@
 """Limits the links that an agent may state, with whichever tool."""
 
 from bot.api.caller import Caller
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import DAY
 from bot.record.link import Link, Provenance
-from bot.vocabulary import DAY
 
 MAX_AGENT_LINKS_PER_DAY = 50
 """The most links that one agent may make within 24 hours."""

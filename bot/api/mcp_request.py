@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from bot.api.arguments import JsonObject
+from bot.basics.frozen import dataclass
 from bot.config.values import quote_for_error
-from bot.frozen import dataclass
 from bot.messaging.jsonrpc import INVALID_PARAMS, INVALID_REQUEST, PARSE_ERROR
 
 HANDSHAKE_REVISIONS = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")

@@ -24,9 +24,9 @@ from bot.api.mcp_server import SESSION_HEADER, McpPeer, McpReply, McpServer, bui
 from bot.api.operation import CallerRight, Tool, select_issue_token_tools
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, OperationRunner, has_right
+from bot.basics.errors import Outage, UserMistake
 from bot.config.messaging import MCP_HOSTS_VARIABLE, MCP_ORIGINS_VARIABLE, McpSettings, extract_host, normalize_origin
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import TokenManager
 from bot.record.clients import ApiTokenGrant

@@ -21,8 +21,8 @@ from bot.api.mcp_request import (
 )
 from bot.api.mcp_tools import describe_tool, parse_tool_arguments
 from bot.api.operation import Tool
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.config.values import quote_for_error
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.jsonrpc import INTERNAL_ERROR, INVALID_PARAMS, METHOD_NOT_FOUND
 from bot.record.plain import to_plain
 

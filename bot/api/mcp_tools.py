@@ -7,7 +7,7 @@ import msgspec
 
 from bot.api.arguments import JsonObject
 from bot.api.operation import OperationEffect, Tool
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.record.plain import from_plain
 
 REFUSAL_PROPERTIES = {"ok": {"type": "boolean"}, "reason": {"type": "string"}, "message": {"type": "string"}}

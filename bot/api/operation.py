@@ -1,6 +1,6 @@
 """Defines an operation: one request that the running bot answers. ``/rpc``, MCP and the terminal are made from these.
 
-``bot/operations.py`` has the table of all operations. Each command of the terminal imports a part of it, so
+``bot/app/operations.py`` has the table of all operations. Each command of the terminal imports a part of it, so
 keep this module quick to import.
 """
 

@@ -16,10 +16,10 @@ from starlette.responses import JSONResponse, Response
 
 from bot.api.operation import Operation
 from bot.api.rpc.server import OperationRunner
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Duration
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.plain import from_plain
-from bot.vocabulary import Duration
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 MAX_OPERATOR_REQUEST_BYTES = 64 * 1024

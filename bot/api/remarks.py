@@ -6,9 +6,10 @@ has made none stays in the comment, but only for the agent that it names.
 
 from collections.abc import Iterator
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.commands.parser import ParsedLine, parse_commands
 from bot.commands.remarks import Remark
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_mention
 from bot.record.snapshots import RepositorySnapshot
 from bot.record.text import Span, TextLookup, read_span
@@ -19,7 +20,6 @@ from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
-from bot.vocabulary import IssueId
 
 
 @dataclass(frozen=True, slots=True)

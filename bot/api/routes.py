@@ -12,7 +12,7 @@ from bot.api.health import HealthEndpoints
 from bot.api.operation import Operation
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.messaging.service import MessagingService
 from bot.webhooks.endpoint import WebhookEndpoint
 

@@ -16,7 +16,7 @@ from bot.api.connection import (
     LimitedConnection,
     build_default_limits,
 )
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 
 LISTEN_BACKLOG = 2_048
 """The number of connections that may wait while the bot starts."""

@@ -4,9 +4,9 @@ import asyncio
 from collections.abc import Callable, Iterable
 
 from bot.api.caller import Caller
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.orchestrator.runtime.freshness import FreshnessTracker, StalenessSummary
 from bot.system.notifier import Notifier
-from bot.vocabulary import IssueId, RepoId
 from bot.work import plan as plans
 from bot.work.changes import list_repositories_affecting_item_status
 from bot.work.status import WorkModel

@@ -7,9 +7,9 @@ import click
 from click.shell_completion import get_completion_class
 
 from bot import __version__
+from bot.basics.errors import UserMistake
 from bot.cli.index import COMMANDS_BY_NAME, COMPLETION_VARIABLE, DESCRIBE_ALL_KEY, build_prefix_completer
 from bot.cli.terminal import json_option
-from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
 
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 import click
 
 from bot import __version__
+from bot.basics.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.cli.index import (
     ABOUT_MODULE,
     AGENT_TOOLS_MODULE,
@@ -25,7 +26,6 @@ from bot.cli.index import (
     UNQUOTED_ITEM_HINT,
     Entry,
 )
-from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.system.optional_packages import hide_packages
 from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
 

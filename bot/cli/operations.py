@@ -14,11 +14,11 @@ import click
 
 from bot.api.arguments import CommandLineOption, build_failure
 from bot.api.operation import Operation, Params, Result
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.plain_text import decode_leniently
-from bot.errors import Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
 
 ResultMapping = TypeVar("ResultMapping", bound=Mapping[str, Any])

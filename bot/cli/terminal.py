@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
 from bot.cli.client.running_demo import COMMANDS_PREFERRING_SCAN, redirect_to_demo
 from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
-from bot.errors import UserMistake
 from bot.system.terminal import has_terminal
 
 if TYPE_CHECKING:

@@ -2,10 +2,10 @@
 
 import msgspec
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import CommentId, RepoId, TextId
 from bot.record.entry import Proposal
 from bot.record.text import Place, Text
-from bot.vocabulary import CommentId, RepoId, TextId
 
 
 class _WireText(msgspec.Struct, array_like=True):

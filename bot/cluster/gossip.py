@@ -9,11 +9,11 @@ from random import Random
 import msgspec
 import structlog
 
+from bot.basics.errors import Outage
 from bot.consensus.gossip.messages import Message, StreamId
 from bot.consensus.gossip.node import GossipNode
 from bot.consensus.gossip.port import MAX_GOSSIP_ITEM_BYTES, Standing, Streams
 from bot.consensus.gossip.repair import PieceStore
-from bot.errors import Outage
 from bot.messaging.peers import MemberIdentity, Peers
 
 GOSSIP_TOPIC = "gossip"

@@ -12,16 +12,16 @@ from datetime import date
 from difflib import get_close_matches
 from enum import Enum
 
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import DAY, HOUR, DraftId, Duration
 from bot.commands.command import CommandMistake, CommandText
 from bot.commands.words import CommandWord
-from bot.frozen import dataclass, field
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.phrases import RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, list_canonical_relation_words, normalize_words
-from bot.vocabulary import DAY, HOUR, DraftId, Duration
 
 
 class ArgumentSlot(Enum):

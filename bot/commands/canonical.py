@@ -1,9 +1,9 @@
 """Formats the arguments of commands in their canonical form. Parsing that form returns the same values."""
 
+from bot.basics.vocabulary import DAY, HOUR, Duration, Relation
 from bot.commands.command import CommandText
 from bot.text.mentions import ItemMention
 from bot.text.relations import get_canonical_relation_word
-from bot.vocabulary import DAY, HOUR, Duration, Relation
 
 CanonicalWords = tuple[str | None, ...]
 """The words of a command's arguments in canonical form, with None where nothing is written."""

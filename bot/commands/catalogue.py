@@ -7,14 +7,14 @@ its command.
 from collections.abc import Mapping
 from typing import Any
 
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import Permission
 from bot.commands import command as syntax
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import CanonicalWords, format_item_argument, format_reference
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.registry import Registry, cache_until_registries_change
 from bot.text.mentions import ItemMention
 from bot.text.relations import strip_accents
-from bot.vocabulary import Permission
 
 
 def _format_why_arguments(command: syntax.Why) -> CanonicalWords:

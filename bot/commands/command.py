@@ -4,7 +4,7 @@ import dataclasses
 from collections.abc import Iterator
 from dataclasses import fields
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.text.mentions import ItemMention
 

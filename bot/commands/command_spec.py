@@ -6,14 +6,14 @@ from enum import Enum
 from inspect import getfile
 from typing import Generic, TypeVar
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Language, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
 from bot.commands.french_names import FRENCH_NAMES
 from bot.commands.remarks import RemarkOpening
-from bot.frozen import dataclass
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import Language, Permission
 
 
 class CommandPlace(Enum):

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
+from bot.basics.frozen import dataclass, replace
 from bot.commands.arguments import ArgumentParser, CommandSyntaxError, match_command_name, match_relation
 from bot.commands.catalogue import (
     find_command_spec,
@@ -31,7 +32,6 @@ from bot.commands.words import (
     strip_closing_politeness,
     strip_final_punctuation,
 )
-from bot.frozen import dataclass, replace
 from bot.record.message import MistakeKind
 from bot.text.bot_address import (
     find_command_prefix_length,

@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 
+from bot.basics.frozen import dataclass
 from bot.commands.command import CommandText
-from bot.frozen import dataclass
 from bot.text.mentions import ItemMention
 
 LineBounds = tuple[int, int]

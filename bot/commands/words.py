@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 
 _CLOSING_QUOTES = {'"': '"', "“": "”", "”": "”", "„": "“”", "«": "»", "'": "'", "‘": "’", "’": "’"}

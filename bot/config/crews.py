@@ -10,15 +10,15 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Duration
 from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET, EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
-from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
-from bot.vocabulary import Duration
 
 KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
 KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.host import validate_listen_host
 from bot.config.values import parse_whole_number, quote_unless_secret, validate_http_url
-from bot.errors import Misconfigured
 
 PORT_VARIABLE, HOST_VARIABLE, URL_VARIABLE, OPEN_VARIABLE, OPERATORS_VARIABLE = (
     f"ECOS_DASHBOARD_{name}" for name in ("PORT", "HOST", "URL", "OPEN", "OPERATORS")

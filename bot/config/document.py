@@ -11,9 +11,9 @@ from typing import Any, TypeVar
 import yaml
 from yaml.reader import ReaderError
 
+from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text, strip_quotes
 from bot.config.values import quote_for_error, quote_unless_secret
-from bot.errors import Misconfigured
 from bot.system import backslashes
 from bot.system.small_files import read_small_file
 from bot.text.lazy_pattern import compile_lazily

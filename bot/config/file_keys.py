@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
+from bot.basics.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 from bot.config.document import ConfigMistake, Entry
 from bot.config.key_table import KEYS_BY_FILE_KIND, MAX_LABEL_LENGTH, RELATION_KEYS, SERVER_ONLY_KEYS, Keys
 from bot.config.values import MAX_QUOTED_CHARS, quote_for_error
@@ -15,7 +16,6 @@ from bot.text.relations import (
     get_default_relation_words,
     normalize_words,
 )
-from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 
 DEFAULT_LEVEL_KEY = "default"
 NO_REPOSITORY = RepoName("", "")

@@ -7,10 +7,10 @@ import uuid
 from pathlib import Path
 from secrets import token_urlsafe
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import ReplicaId
 from bot.system.files import remove_file
 from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
-from bot.vocabulary import ReplicaId
 
 _REPLICA_ID_FILE = "replica.id"
 LEADER_LINK_NAME = "leader"

@@ -6,11 +6,11 @@ All functions here raise Misconfigured for invalid input.
 import re
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, ReplicaId
 from bot.config.document import Entry, read_document
 from bot.config.values import quote_for_error, validate_http_url
-from bot.errors import Misconfigured
-from bot.frozen import dataclass
-from bot.vocabulary import Index, ReplicaId
 
 
 @dataclass(frozen=True, slots=True)

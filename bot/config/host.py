@@ -4,8 +4,8 @@ import re
 from ipaddress import ip_address
 from socket import inet_aton
 
+from bot.basics.errors import Misconfigured
 from bot.config.values import quote_unless_secret
-from bot.errors import Misconfigured
 
 _HOST = re.compile(r"[\w.-]+")
 

@@ -8,10 +8,10 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path, is_folder_of_server
 from bot.config.plain_text import read_text
 from bot.config.variables import DEFAULT_DATA_DIR
-from bot.errors import Misconfigured
 from bot.system.files import replace_file
 from bot.system.places import get_state_folder
 from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file

@@ -6,8 +6,8 @@ the schemas for editors, which are in ``docs/``, from the same table.
 
 from typing import Any
 
+from bot.basics.vocabulary import CheckLevel, Language, Relation
 from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, MAX_CAPACITY, MAX_SKILL_LEVEL, FileKind
-from bot.vocabulary import CheckLevel, Language, Relation
 
 Schema = dict[str, Any]
 Keys = dict[str, Schema]

@@ -5,9 +5,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Duration
 from bot.config.values import parse_whole_number, quote_unless_secret, validate_http_url
-from bot.errors import Misconfigured
-from bot.vocabulary import Duration
 
 EVENTS_TOPIC = "ecosystem_events"
 CREWS_QUEUE, IMPORTS_QUEUE = QUEUES = ("crews", "imports")

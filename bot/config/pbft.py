@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
+from bot.basics.vocabulary import Index
 from bot.config.document import Entry, read_document
 from bot.config.group import GroupFile, parse_address_entry, parse_mapping_with_keys, read_group_file, require_pattern
 from bot.consensus.quorum import NodeId
-from bot.vocabulary import Index
 
 EXECUTOR_NAME = "executor"
 PBFT_GROUP_PREFIX = "pbft-"

@@ -8,16 +8,16 @@ from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Language, RepoName
 from bot.config.agent_rules import parse_agent_rules
 from bot.config.agents import parse_agents, parse_profiles
 from bot.config.document import ConfigMistakes, Entry, read_document
 from bot.config.file_keys import ConfigFileReader, require_known_key
 from bot.config.key_table import SELECT_KEYS
 from bot.config.values import quote_for_error
-from bot.errors import Misconfigured
 from bot.record import codec
 from bot.record.policy import AgentRules, FileKind, Policy, RepositoryCandidate, RepositorySelection, is_selected
-from bot.vocabulary import Language, RepoName
 
 _GROUPS_EXAMPLE = "[[acme/billing, acme/api]]"
 _REPOSITORY_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterable, Mapping
 
+from bot.basics.errors import UserMistake
 from bot.config.document import Entry
 from bot.config.key_table import MAX_LABEL_LENGTH, MAX_SKILLS
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
 from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, WorkerSkillProfile
 from bot.text.skills import normalize_skill_name
 

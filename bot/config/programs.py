@@ -6,7 +6,7 @@ The current folder is not trusted, since it may be a checkout that somebody else
 import subprocess
 from pathlib import Path
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.system.places import find_program
 
 PROGRAM_TIMEOUT_SECONDS = 30

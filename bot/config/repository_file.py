@@ -4,13 +4,13 @@
 
 from collections.abc import Sequence
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoName
 from bot.config.document import ConfigMistake, Entry, parse_document
 from bot.config.file_keys import NO_REPOSITORY, ConfigFileReader
 from bot.config.plain_text import NotTextError, decode_text
-from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, ConfigFileSettings, FileKind
-from bot.vocabulary import RepoName
 
 MAX_CONFIG_FILE_BYTES = 32_000
 """The largest size of a configuration file, so that parsing it holds up nothing else."""

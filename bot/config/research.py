@@ -3,9 +3,9 @@
 import re
 from collections.abc import Mapping
 
+from bot.basics.errors import Misconfigured
+from bot.basics.frozen import dataclass
 from bot.config.values import parse_yes_or_no, validate_http_url
-from bot.errors import Misconfigured
-from bot.frozen import dataclass
 
 ARXIV_API = "https://export.arxiv.org/api/query"
 CROSSREF_API = "https://api.crossref.org"

@@ -6,6 +6,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
 from bot.config.crews import read_crew_settings
 from bot.config.dashboard import DashboardSettings, read_dashboard_settings
 from bot.config.folder import get_ledger_path
@@ -37,7 +38,6 @@ from bot.config.variables import (
     read_variables_with_defaults,
 )
 from bot.crews.settings import CrewSettings
-from bot.errors import Misconfigured
 from bot.github.app_auth import UserAuth
 from bot.record.policy import AGENT_NAME_PATTERN, Policy
 

@@ -6,12 +6,12 @@ import shlex
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_settings_path
 from bot.config.normalization import PATH_VARIABLES
 from bot.config.plain_text import NotTextError, read_text
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
-from bot.errors import Misconfigured
 from bot.system.private_files import (
     format_change_owner_command,
     format_restrict_command,

@@ -2,12 +2,12 @@
 
 from collections.abc import Callable, Iterable, Mapping
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_settings_path
 from bot.config.plain_text import strip_quotes
 from bot.config.programs import read_program_output
 from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API, USER_TOKEN_VARIABLES
-from bot.errors import Misconfigured
 from bot.github.app_auth import BearerToken, UserAuth, parse_configured_token
 from bot.system.clock import wall_clock
 

@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import ParamSpec, TypeVar, cast
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, read_text
-from bot.errors import Misconfigured
 
 MAX_QUOTED_CHARS = 60
 """The largest number of characters of a value that an error message repeats."""

@@ -4,9 +4,9 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
+from bot.basics.frozen import dataclass
 from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
-from bot.frozen import dataclass
 
 USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NewType
 
-from bot.vocabulary import Index
+from bot.basics.vocabulary import Index
 
 NodeId = NewType("NodeId", int)
 """Identifies one member for as long as it has its disk. Ids start at 1.

@@ -1,4 +1,6 @@
-"""Defines the base class of the types that members send to each other. Use it with ``dataclass`` of ``bot.frozen``.
+"""Defines the base class of the types that members send to each other.
+
+Use it with ``dataclass`` of ``bot.basics.frozen``.
 
 Each type is encoded as its class name followed by its fields. So the names and the order are part of the
 protocol between releases: add a field only at the end, and with a default. A renamed class keeps its old name as

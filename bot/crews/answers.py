@@ -9,11 +9,11 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from textwrap import shorten
 
+from bot.basics.vocabulary import FactId
 from bot.crews.brief import Brief, Explanation, PlanWorkPair, TheoryFact
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson, parse_dataclass, serialize_dataclass
 from bot.text.plain import to_plain_line
-from bot.vocabulary import FactId
 
 MAX_REASON_LENGTH = 300
 """The maximum length of the reviewer's reason for one rejection, in code points. The rest is cut off."""

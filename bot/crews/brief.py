@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 from bot.crews.proposal import IssueAtWork, SplitInstructions
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
 MAX_FACT_TEXT_LENGTH = 240
 """Maximum length of a title, and of the words by which an item of the plan is quoted, in code points."""

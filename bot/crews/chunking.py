@@ -7,6 +7,7 @@ does not fit gets only the facts of the pairs that it is about.
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
+from bot.basics.vocabulary import FactId
 from bot.crews.answers import (
     Matching,
     Part,
@@ -19,7 +20,6 @@ from bot.crews.answers import (
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import FactId
 
 ANSWER_TOKENS_PER_ITEM = 40
 """An estimate of how much a model writes about one item of a document. Many items get no sentence."""

@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.vocabulary import FactId, ItemState
 
 
 class PlanItemVerdict(StrEnum):

@@ -4,11 +4,11 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
+from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
-from bot.vocabulary import FactId, ItemState
 
 MIN_PAIR_SCORE = 0.17
 """The lowest similarity score that a pair may have."""

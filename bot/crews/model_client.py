@@ -12,7 +12,7 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
 from bot.crews.llm import errors
 from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart

@@ -7,10 +7,10 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Protocol
 
+from bot.basics.vocabulary import DraftId
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.proposal import LookupQuestion, Proposal
 from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
-from bot.vocabulary import DraftId
 
 
 @dataclass(frozen=True, slots=True)

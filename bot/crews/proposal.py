@@ -7,7 +7,7 @@ contain anything until it is verified.
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bot.vocabulary import FactId, IssueId
+from bot.basics.vocabulary import FactId, IssueId
 
 MAX_PROPOSED_ISSUES = 50
 MAX_PROPOSED_DEPENDENCIES = 50

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from bot.basics.vocabulary import Duration
 from bot.record.draft import ModelUsage
-from bot.vocabulary import Duration
 
 EXTRACTIVE = "extractive"
 """The model name that stands for no model: no crew runs, and pairs are found by comparing words."""

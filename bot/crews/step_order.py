@@ -7,6 +7,7 @@ summary or an update. The bot and the crew's process both apply these rules, so 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import FactId
 from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
@@ -14,7 +15,6 @@ from bot.crews.port import Finished, Step
 from bot.crews.split import step_order as split
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
-from bot.vocabulary import FactId
 
 MAX_ERROR_LENGTH = 500
 """Maximum length of an error message, in code points."""

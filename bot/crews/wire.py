@@ -11,6 +11,7 @@ import json
 from dataclasses import asdict, dataclass
 from typing import Any, NewType
 
+from bot.basics.vocabulary import DraftId
 from bot.crews.port import Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import ModelSettings, TokenPrice
@@ -23,7 +24,6 @@ from bot.crews.strict_json import (
     serialize_step,
 )
 from bot.record.draft import CrewFault, ModelUsage
-from bot.vocabulary import DraftId
 
 CrewRunId = NewType("CrewRunId", int)
 """The number of a crew run. Each supervisor has its own numbering."""

@@ -7,6 +7,8 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.proposals import forms as draft_forms
@@ -32,16 +34,15 @@ from bot.dashboard.submitting import (
     submit_for_decision,
 )
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
-from bot.features.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
-from bot.features.claims.rules import identify_wait_for_person
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, split_file
-from bot.features.runs.facts import LimitsCalled
-from bot.features.runs.limits import is_base_failing
-from bot.features.runs.service.requesting import TextNotApproved, request_run
-from bot.features.split.open_lines import list_lines_without_work
+from bot.features.agents.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
+from bot.features.agents.claims.rules import identify_wait_for_person
+from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, split_file
+from bot.features.agents.runs.facts import LimitsCalled
+from bot.features.agents.runs.limits import is_base_failing
+from bot.features.agents.runs.service.requesting import TextNotApproved, request_run
+from bot.features.agents.split.open_lines import list_lines_without_work
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
@@ -49,7 +50,6 @@ from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, Permission, TextId
 from bot.work.runnable import is_plan, list_issues_to_request
 
 _NO_OPEN_LINES_MESSAGE = message(

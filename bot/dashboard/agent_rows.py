@@ -3,8 +3,8 @@
 from typing import TypedDict
 
 from bot.dashboard.paging import PagedRows
-from bot.features.checks.review_data import NamedItem
-from bot.features.sessions.tools.view import FormattedNote
+from bot.features.agents.sessions.tools.view import FormattedNote
+from bot.features.oversight.review.data import NamedItem
 from bot.record.session import SessionId
 
 

@@ -14,14 +14,14 @@ from typing import TypeVar, cast
 
 import structlog
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.dashboard.titles import TitleCache
-from bot.features.awareness.open_work import UsualClosingDays, compute_usual_closing_days
-from bot.features.runs.turns.live_facts import LiveFacts
+from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.oversight.awareness.open_work import UsualClosingDays, compute_usual_closing_days
 from bot.orchestrator.runtime.recovery import get_entry_time
-from bot.vocabulary import Index, Instant, IssueId, TextId
 
 log = structlog.get_logger()
 LARGE_INSTALLATION_ITEMS = 2_000

@@ -3,6 +3,7 @@
 import asyncio
 from dataclasses import replace
 
+from bot.basics.vocabulary import Language
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Request
 from bot.dashboard.pages import home, search
@@ -13,7 +14,6 @@ from bot.dashboard.threads import run_in_thread
 from bot.dashboard.viewers import ViewerFactory
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.reachability import is_importing
-from bot.vocabulary import Language
 
 MIN_ITEMS_FOR_WARMING = 20_000
 """With fewer items, working ahead is not worth the CPU time."""

@@ -13,9 +13,9 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.basics.vocabulary import Instant
 from bot.config.dashboard_memory import DashboardMemory
 from bot.record.snapshots import Actor
-from bot.vocabulary import Instant
 
 COOKIE_LIFETIME_SECONDS = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
 """The lifetime of each kind of cookie. ``local`` is like ``user``, but is only sent below ``SignedCookies.prefix``."""

@@ -5,8 +5,9 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, fields, replace
 from typing import TypedDict
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import has_label
@@ -15,7 +16,6 @@ from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.text.relations import strip_accents
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.ranking import prefilter_by_status
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel

@@ -11,6 +11,7 @@ from functools import lru_cache
 from graphlib import CycleError, TopologicalSorter
 from typing import NamedTuple
 
+from bot.basics.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.dashboard.pace_simulation import (
     HORIZON_WEEKS,
     MIN_ACTIVE_DAYS,
@@ -26,7 +27,6 @@ from bot.dashboard.pace_simulation import (
 from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day
-from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.activity import (
     DORMANT_AFTER_WEEKS,
     PlanLiveness,

@@ -13,9 +13,9 @@ from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from bot.api.connection import STREAMING_SCOPE_KEY
+from bot.basics.errors import Outage, UserMistake
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts
-from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
 from bot.webhooks.client_limits import ClientQuota, get_client_address
 

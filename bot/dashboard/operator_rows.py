@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 from typing import TypedDict
 
+from bot.basics.vocabulary import InstallationId
 from bot.dashboard.paging import PagedRows
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
 from bot.messaging.bus.queue import JobRow
-from bot.vocabulary import InstallationId
 
 
 class PendingRow(TypedDict):

@@ -7,21 +7,21 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from bot.api.calls import Calls
-from bot.errors import Outage, UserMistake
-from bot.features.awareness.open_work import UsualClosingDays
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.preflight.tools.service import PreflightService
-from bot.features.runs.service.reports import ReportStore
-from bot.features.runs.turns.live_facts import LiveFacts
-from bot.features.sessions.yjs.service import SessionService
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId
+from bot.features.agents.runs.service.reports import ReportStore
+from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.agents.sessions.yjs.service import SessionService
+from bot.features.oversight.awareness.open_work import UsualClosingDays
+from bot.features.oversight.preflight.tools.service import PreflightService
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
 from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.service import MessagingService
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, Permission, RepoId
 from bot.webhooks.endpoint import LaggingMember
 
 if TYPE_CHECKING:

@@ -4,9 +4,9 @@ from collections.abc import Callable, Sequence
 from typing import Generic, TypedDict, TypeVar
 from urllib.parse import urlencode
 
+from bot.basics.errors import UserMistake
 from bot.dashboard.page import Request
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
 
 ROWS_PER_PAGE = 50
 Row = TypeVar("Row")

@@ -10,19 +10,19 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.dashboard import replay
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.threads import SharedJobs, run_in_thread
 from bot.dashboard.visible_state import filter_visible_state
-from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.orchestrator.scan_view import trust_unknown_writers
 from bot.state import snapshot
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.child_process import ChildProcess
-from bot.vocabulary import Index, Instant, IssueId
 
 MAX_ENTRIES_IN_THREAD = 2_000
 """A replay of up to this many log entries runs in a thread instead of a child process."""

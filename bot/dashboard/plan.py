@@ -5,18 +5,18 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 
+from bot.basics.vocabulary import FOREVER, IssueId, Language
 from bot.dashboard.forecast import Forecast, count_weekly_progress, forecast_completion
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan_rows import CheckRow, FirstItems, ForecastRow, SilenceRow, SummaryRow, WorkRow
-from bot.features.awareness.ranking import list_plan_silences
-from bot.features.checks.rendering import render_check_run
-from bot.features.rollup.data import PlanSummary
+from bot.features.oversight.awareness.ranking import list_plan_silences
+from bot.features.plans.rollup.data import PlanSummary
+from bot.features.pulls.checks.rendering import render_check_run
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
-from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason
 from bot.work.merge_dependencies import (
     find_merge_dependencies,

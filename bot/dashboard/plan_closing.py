@@ -2,7 +2,7 @@
 
 from bot.dashboard.page import Request, Viewer
 from bot.dashboard.submitting import PageOutdated, authorize_form_item
-from bot.features.merging.tools.closing import close_plan
+from bot.features.pulls.merging.tools.closing import close_plan
 
 
 async def handle_plan_closing(viewer: Viewer, request: Request) -> str:

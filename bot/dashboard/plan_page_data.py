@@ -16,8 +16,8 @@ from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.offers import StartButtons
 from bot.dashboard.starting.preflight import BaseTestNotice
-from bot.features.awareness.stage.description import StageDescription
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.awareness.stage.description import StageDescription
+from bot.features.oversight.review.data import NamedItem
 
 
 class PlanHead(TypedDict):

@@ -2,8 +2,8 @@
 
 from typing import TypedDict
 
-from bot.features.checks.review_data import NamedItem
-from bot.features.rollup.data import PlanCounts
+from bot.features.oversight.review.data import NamedItem
+from bot.features.plans.rollup.data import PlanCounts
 
 
 class FirstItems(TypedDict):

@@ -2,14 +2,14 @@
 
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import may_see_cost
-from bot.features.awareness.stage.description import StageDescription, describe_plan_stage
-from bot.features.awareness.stage.finder import StageFinder
-from bot.features.awareness.stage.usage import PlanUsage, sum_plan_usage
-from bot.vocabulary import IssueId
+from bot.features.oversight.awareness.stage.description import StageDescription, describe_plan_stage
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.usage import PlanUsage, sum_plan_usage
 
 
 @dataclass(frozen=True, slots=True)

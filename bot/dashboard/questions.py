@@ -2,12 +2,12 @@
 
 from typing import TypedDict
 
+from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.dashboard.submitting import format_item_path
-from bot.features.checks.review_data import NamedItem
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.holds import find_open_question
-from bot.vocabulary import IssueId, Permission, TextId
 
 
 class QuestionRow(TypedDict):

@@ -1,7 +1,7 @@
 """Remembers what the latest visitors with hidden repositories could see, so that their home page is computed ahead."""
 
+from bot.basics.vocabulary import DAY, Instant, RepoId
 from bot.dashboard.page import BotParts
-from bot.vocabulary import DAY, Instant, RepoId
 
 MAX_VIEWS = 2
 """Each view costs as much CPU time as the home page of those who see everything."""

@@ -12,6 +12,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
+from bot.basics.vocabulary import Language
 from bot.dashboard.code_spans import split_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
@@ -20,7 +21,6 @@ from bot.dashboard.translation import Translations
 from bot.record.plain import to_plain
 from bot.system.local_time import to_local_time
 from bot.text.equal_diffs import group_equal, group_repeated
-from bot.vocabulary import Language
 from bot.work.texts import TEXTS
 
 _PACKAGE_DIR = Path(__file__).parent

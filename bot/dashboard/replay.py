@@ -12,8 +12,9 @@ from pathlib import Path
 
 from immutables import Map
 
-from bot.feature_list import register_features
-from bot.features.rollup.data import PlanSummary
+from bot.basics.vocabulary import Index, IssueId, RepoId
+from bot.features.feature_list import register_features
+from bot.features.plans.rollup.data import PlanSummary
 from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import load_latest_snapshot
@@ -26,7 +27,6 @@ from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
-from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
 
 _LARGEST_TABLES = ("items", "in_state_since", "versions", "state_changed_at")

@@ -16,14 +16,14 @@ import structlog
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import UserId
 from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, DashboardSettings
 from bot.config.variables import GITHUB_API
 from bot.dashboard.cookies import SignedCookies, encode_base64url, is_equal_constant_time
 from bot.dashboard.prefix import start_session
-from bot.errors import Outage, UserMistake
 from bot.record.snapshots import Actor
 from bot.system.network.clients import create_transport
-from bot.vocabulary import UserId
 
 _LOCAL_PATH_PATTERN = re.compile(r"/(?!/|sign-)[^\\\x00-\x20\x7f-\U0010ffff]{0,1000}")
 

@@ -3,18 +3,18 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.page import Viewer, format_iso_time
-from bot.features.awareness.needs import Entry, describe_entry, find_proposals
-from bot.features.awareness.ranking import format_silence_command, render_signal
-from bot.features.awareness.signal import AwarenessSignal
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.texts import can_be_approved
-from bot.features.runs.turn import TurnCause
-from bot.features.runs.turns.finder import find_approval_subject
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turns.finder import find_approval_subject
+from bot.features.oversight.awareness.needs import Entry, describe_entry, find_proposals
+from bot.features.oversight.awareness.ranking import format_silence_command, render_signal
+from bot.features.oversight.awareness.signal import AwarenessSignal
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.texts import can_be_approved
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import DraftId, IssueId
 
 MAX_NAMED_EVIDENCE = 5
 """The most items of a signal's evidence that its row names."""

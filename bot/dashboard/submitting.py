@@ -3,16 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Forbidden, NotFound, Request, Viewer
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Text
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import IssueId, Permission
 
 DECISION_TIMEOUT_SECONDS = 20.0
 """How long a submitted form waits for the bot's decision."""

@@ -6,10 +6,10 @@ Other pages use them too, because each query of the ledger is slow beside a busy
 import threading
 from collections.abc import Iterable, Sequence
 
+from bot.basics.vocabulary import TextId
 from bot.dashboard.filters import SearchTerm, normalize_for_search
 from bot.dashboard.page import BotParts
 from bot.record.snapshots import ItemSnapshot
-from bot.vocabulary import TextId
 
 TITLES_PER_BATCH = 500
 """The number of titles that one query reads. The bot cannot read the ledger meanwhile."""

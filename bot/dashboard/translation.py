@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from bot.vocabulary import Language
+from bot.basics.vocabulary import Language
 
 
 def message(text: str) -> str:

@@ -4,11 +4,12 @@ import asyncio
 from collections import Counter, deque
 from functools import partial
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.recent_views import RecentViews
 from bot.dashboard.visible_state import filter_visible_state
-from bot.errors import Outage
 from bot.github.port import Call, Outcome
 from bot.messaging.access import RETRY_DELAY_MS, RepositoryAccess
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -17,7 +18,6 @@ from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.reachability import list_retention_deadlines
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 
 ROLE_CACHE_DURATION = Duration(300_000)
 """How long GitHub's answer about a role is used."""

@@ -6,11 +6,11 @@ from typing import Any
 
 from immutables import Map
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.record.link import Link
 from bot.state.model import State
 from bot.state.table import Key, TableView, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
-from bot.vocabulary import IssueId, RepoId
 
 _TABLES_KEYED_BY_ITEM = (
     *(

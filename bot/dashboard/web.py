@@ -14,6 +14,7 @@ from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
+from bot.basics.errors import Outage, UserMistake
 from bot.config.dashboard import LOOPBACK_HOSTS, SIGN_IN_CALLBACK_PATH, URL_VARIABLE, AnonymousAccess, DashboardSettings
 from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS
 from bot.dashboard.cache import PageCache
@@ -69,7 +70,6 @@ from bot.dashboard.starting.command_forms import join_edited_commands
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import ViewerFactory
-from bot.errors import Outage, UserMistake
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 
 SECURITY_HEADERS = {

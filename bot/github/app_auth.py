@@ -17,13 +17,13 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Duration, InstallationId, Instant
 from bot.github.limits import is_rate_limited
 from bot.github.objects import parse_shape, to_instant
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.system.http_date import parse_http_instant
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Duration, InstallationId, Instant
 
 JWT_BACKDATING = Duration(60_000)
 """How far a JWT's time of issue is set into the past, since GitHub refuses a JWT from the future and clocks differ."""

@@ -7,12 +7,12 @@ sends the events about installations, so they are not listed here.
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal
 
+from bot.basics.vocabulary import InstallationId
 from bot.github.objects import GitHubInstallation
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
 from bot.github.reader import parse_answer
 from bot.record.observed import MissingAppPermissions
-from bot.vocabulary import InstallationId
 
 PERMISSIONS: Mapping[str, Literal["read", "write"]] = {
     "metadata": "read",

@@ -11,7 +11,8 @@ from typing import Any, Generic, TypeVar
 
 import msgspec
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId, Instant, IssueRef, RepoName
 from bot.github.objects import (
     GitHubAccount,
     GitHubRepository,
@@ -25,7 +26,6 @@ from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import RestIssue, build_repository_path, has_no_list, parse_answer, require_answer
 from bot.github.watch import report_unreadable
 from bot.record.snapshots import Verdict
-from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
 Json = dict[str, Any]
 T = TypeVar("T")

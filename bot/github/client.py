@@ -12,7 +12,7 @@ from typing import Self, TypeGuard
 
 import httpx
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.github.app_auth import (
     ANONYMOUS,
     AppAuth,

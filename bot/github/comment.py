@@ -3,13 +3,13 @@
 Like :mod:`bot.github.reader`, this module sends nothing.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import InstallationId, Instant, RepoName
 from bot.github.objects import Comment, GitHubShape, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_if_present
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
-from bot.vocabulary import InstallationId, Instant, RepoName
 
 
 class _CommentBody(GitHubShape):

@@ -11,8 +11,8 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 import re
 from collections.abc import Hashable, Mapping
 
-from bot.bounded_cache import BoundedCache
-from bot.frozen import dataclass
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.frozen import dataclass
 from bot.github.http import decode_json
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
 

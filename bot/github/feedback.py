@@ -7,13 +7,13 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TypeVar
 
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import InstallationId, IssueRef
 from bot.github import reader
 from bot.github.changes import ListEndpoint, Review, build_pull_call
 from bot.github.objects import Comment, GitHubShape, Pull, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
-from bot.vocabulary import InstallationId, IssueRef
 
 T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]

@@ -9,9 +9,9 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 
 from dataclasses import replace
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DAY, HOUR, Duration, Instant
 from bot.github.port import GitHubAnswer
-from bot.vocabulary import DAY, HOUR, Duration, Instant
 
 SECOND = Duration(1_000)
 MINUTE = Duration(60_000)

@@ -10,7 +10,8 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
 from bot.github import reader
 from bot.github.objects import (
     GHOST,
@@ -28,7 +29,6 @@ from bot.github.reader import RestIssue, build_repository_path
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import Branches
-from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
 
 T = TypeVar("T")
 

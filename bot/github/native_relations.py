@@ -2,10 +2,10 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 
+from bot.basics.vocabulary import InstallationId, IssueRef, Relation
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import build_next_page_call, build_repository_path, read_item
-from bot.vocabulary import InstallationId, IssueRef, Relation
 
 _RELATION_ENDPOINTS: Mapping[Relation, tuple[str, tuple[tuple[str, str], ...]]] = {
     Relation.PART_OF: ("parent", ()),

@@ -10,8 +10,9 @@ from typing import Annotated, TypeVar
 
 import msgspec
 
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId, RepoName, TextId, UserId, Visibility
 from bot.github.watch import report_unreadable
 from bot.record.comment import MAX_COMMENT_NUMBER
 from bot.record.import_pages import RelationSummary
@@ -20,7 +21,6 @@ from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, Repositor
 from bot.text.pull_names import find_issue_number_in_branch
 from bot.text.section import strip_sections
 from bot.text.skills import build_assignee_and_label_marks
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId, RepoName, TextId, UserId, Visibility
 
 T = TypeVar("T")
 _ID_RANGE = msgspec.Meta(ge=1, le=2**63 - 1)

@@ -8,8 +8,9 @@ but it obeys GitHub's own ``retry-after``.
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from bot.backoff import compute_backoff
-from bot.frozen import dataclass
+from bot.basics.backoff import compute_backoff
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, InstallationId, Instant
 from bot.github.limits import (
     RateLimits,
     find_reset_if_nearly_exhausted,
@@ -22,7 +23,6 @@ from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.spending.response_times import ResponseTimes
 from bot.github.spending.window import SlidingWindow
 from bot.state.pending import is_recent
-from bot.vocabulary import Duration, InstallationId, Instant
 
 READ_POINTS = 1
 WRITE_POINTS = 5

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from bot.vocabulary import InstallationId, RepoName
+from bot.basics.vocabulary import InstallationId, RepoName
 
 GRAPHQL_PATH = "/graphql"
 """The path of the GraphQL API. On GitHub Enterprise Server it is beside ``/api/v3``, not below it."""

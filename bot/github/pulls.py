@@ -6,11 +6,11 @@ https://docs.github.com/rest/pulls/pulls
 from collections.abc import Awaitable, Callable
 from itertools import islice
 
+from bot.basics.vocabulary import InstallationId, IssueRef
 from bot.github.objects import Pull
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer, parse_if_present
 from bot.record.snapshots import Branches
-from bot.vocabulary import InstallationId, IssueRef
 
 MAX_SIDE_BRANCHES = 10
 """The greatest number of side branches whose pull requests are examined to follow one change."""

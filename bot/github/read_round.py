@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from typing import Any
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 
 MAX_READERS_AT_ONCE = 20

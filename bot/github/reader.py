@@ -1,7 +1,7 @@
 """Builds requests to GitHub and parses its answers: each ``build_x_call`` builds a request, and its
 ``read_x`` parses the outcome.
 
-A result of ``None`` (or ``NONE``) means that GitHub shows ecos no such thing. :class:`bot.errors.Outage`
+A result of ``None`` (or ``NONE``) means that GitHub shows ecos no such thing. :class:`bot.basics.errors.Outage`
 means that nobody can tell at present. This module sends nothing and never salts texts: titles and bodies are
 returned as people wrote them, without sections by ecos.
 """
@@ -11,8 +11,17 @@ import re
 from typing import TypeVar
 from urllib.parse import parse_qsl, quote, urlsplit
 
-from bot.errors import Outage
-from bot.frozen import dataclass, replace
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import (
+    PERMISSIONS_BY_ROLE_NAME,
+    InstallationId,
+    Instant,
+    IssueRef,
+    Permission,
+    RepoName,
+    UserId,
+)
 from bot.github.limits import is_rate_limited
 from bot.github.objects import (
     GHOST,
@@ -34,7 +43,6 @@ from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection, is_selected
-from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, InstallationId, Instant, IssueRef, Permission, RepoName, UserId
 
 T = TypeVar("T")
 _PAGE_SIZE_QUERY = (("per_page", "100"),)

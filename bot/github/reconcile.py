@@ -10,12 +10,12 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from bot.github.objects import GitHubShape, to_instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered, build_next_page_call, parse_answer, require_answer
 from bot.system.http_date import parse_http_instant
-from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
 
 IGNORED_DELIVERY_STATUS = 204
 """The status with which ecos answers a delivery that it does not handle, which is therefore not in the log."""

@@ -8,9 +8,9 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from bot.basics.vocabulary import InstallationId
 from bot.github.port import Call, GitHub, GitHubAnswer
 from bot.github.reader import build_next_page_call
-from bot.vocabulary import InstallationId
 
 APP_PATH = "/app"
 WEBHOOK_CONFIG_PATH = "/app/hook/config"

@@ -6,14 +6,14 @@ https://docs.github.com/rest/reactions/reactions#list-reactions-for-an-issue-com
 
 from datetime import datetime
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, RepoName
 from bot.github.objects import GHOST, GitHubAccount, ObjectWithId, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.inbound import Actor
 from bot.record.link import Origin
-from bot.vocabulary import CommentId, InstallationId, Instant, RepoName
 
 _IS_THUMBS_UP = {"+1": True, "-1": False}
 

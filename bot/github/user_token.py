@@ -11,7 +11,8 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId, RepoName, UserId
 from bot.github.listing import fetch_all_pages
 from bot.github.own.attribution import STAND_IN_ACCOUNT, STAND_IN_SLUG
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHub, GitHubAnswer, NoAnswer, Outcome
@@ -28,7 +29,6 @@ from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import is_repository_excluded_by_name
 from bot.state.imports import make_token_installation_id
 from bot.state.model import State
-from bot.vocabulary import InstallationId, RepoName, UserId
 
 _NOT_FOUND = GitHubAnswer(404, body={"message": "Not Found"})
 _REPOSITORY_INSTALLATION_PATH = re.compile(r"(/repos/[^/]+/[^/]+)/installation")

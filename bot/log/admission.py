@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
+from bot.basics.vocabulary import Term
 from bot.log.errors import Refused
 from bot.log.port import PROTOCOL_KINDS
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, Proposal
-from bot.vocabulary import Term
 
 MAX_WAITING_PROPOSALS = 10_000
 """The number of proposals that may wait for the disk. Further ones are refused with ``Overloaded``."""

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from struct import Struct
 
+from bot.basics.vocabulary import Index, Instant
 from bot.log.history import DEDUPLICATION_WINDOW_MS, CommittedHead, LogCheck, LogSlot
 from bot.record.entry import CommittedEntry, Entry
-from bot.vocabulary import Index, Instant
 
 _FIXED_FIELDS = Struct(">QQqBIII")
 """The layout of the fixed-size fields that go into the hash of an entry."""

@@ -12,7 +12,7 @@
     └── OutcomeUnknown      may be in the log after a restart: check before trying again
 """
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 
 
 class NotCommitted(Outage):

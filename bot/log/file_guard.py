@@ -11,7 +11,7 @@ from pathlib import Path
 import apsw
 import structlog
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.log.history import CommittedHead
 from bot.log.schema import open_reader
 from bot.system.private_files import ensure_private_file, write_private_file

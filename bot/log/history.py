@@ -6,11 +6,11 @@ Slots are appended and then committed. Uncommitted slots can be cut off again, c
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol
 
-from bot.errors import BrokenInvariant
-from bot.frozen import dataclass
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, StateHash, Term, TextId
 from bot.record.entry import CommittedEntry, Entry, EntryRow
 from bot.record.text import Place, Text
-from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, StateHash, Term, TextId
 
 START_INDEX = Index(0)
 """The index before the first entry."""

@@ -8,10 +8,10 @@ from base64 import b64decode, b64encode
 from binascii import Error as Base64Error
 from collections.abc import Iterable, Iterator
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.log.chain import verify_chain
 from bot.log.history import LogCheck
 from bot.record.entry import CommittedEntry, Entry
-from bot.vocabulary import Index, Instant, Term
 
 
 def encode_line(committed: CommittedEntry, digest: bytes) -> bytes:

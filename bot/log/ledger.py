@@ -14,7 +14,8 @@ from typing import Any, NoReturn
 
 import apsw
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, TextId
 from bot.log import tables
 from bot.log.chain import build_committed_entries
 from bot.log.checkpoint import Checkpointer
@@ -37,7 +38,6 @@ from bot.log.port import MEMBERSHIP_CHANGED
 from bot.log.reader import LedgerReader
 from bot.log.schema import WriterLock, close_connection, describe_read_error, open_checkpoint_connection, open_writer
 from bot.record.entry import CommittedEntry
-from bot.vocabulary import Index, TextId
 
 _DISK_ERRORS = (apsw.Error, LedgerLost, OSError)
 _DELETE_OLD_SNAPSHOTS = """DELETE FROM snapshots WHERE rowid NOT IN

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, TextId
 from bot.log.chain import build_committed_entries, verify_chain
 from bot.log.history import (
     ENTRIES_PER_PAGE,
@@ -26,7 +27,6 @@ from bot.log.history import (
 from bot.log.jsonl_export import encode_line
 from bot.record.entry import CommittedEntry, EntryRow
 from bot.record.text import CREW_COMMENT_ID, Place, Text, compute_text_id
-from bot.vocabulary import CommentId, Index, Instant, IssueId, TextId
 
 
 class MemoryHistory:

@@ -8,9 +8,9 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from enum import StrEnum
 from typing import Protocol
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 TERM_STARTED = "term-started"
 """Kind of the protocol entry that starts a term; its key is the leader's id, its payload is empty."""

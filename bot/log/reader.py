@@ -16,6 +16,7 @@ from typing import Any, Self
 
 import apsw
 
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId
 from bot.log.chain import verify_chain
 from bot.log.history import ENTRIES_PER_PAGE, START_INDEX, CommittedHead, LogCheck, LogTip, StoredSnapshot
 from bot.log.jsonl_export import encode_line
@@ -23,7 +24,6 @@ from bot.log.schema import close_connection, open_reader
 from bot.log.tables import Row
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Entry, EntryRow
 from bot.record.text import CREW_COMMENT_ID, Place, compute_text_id
-from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId
 
 _SELECT_COMMITTED_WHERE = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """

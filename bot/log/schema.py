@@ -9,7 +9,7 @@ from pathlib import Path
 
 import apsw
 
-from bot.errors import Misconfigured, NewerLedger
+from bot.basics.errors import Misconfigured, NewerLedger
 from bot.system.files import sync_to_disk
 from bot.system.locks import FileLock
 from bot.system.private_files import ensure_private_file, make_journal_private

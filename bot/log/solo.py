@@ -6,6 +6,7 @@ The replica leads from its first claim until it is closed or its disk fails; the
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, Overloaded, Stopped
 from bot.log.history import History
@@ -13,7 +14,6 @@ from bot.log.port import TERM_STARTED, Fence, LogGuarantees, Receipt, ReplicaRol
 from bot.log.tail import LogTail
 from bot.log.writer import AppendRequest, GroupCommitWriter, WriterCallbacks
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId
 
 
 class SoloLog:

@@ -12,11 +12,11 @@ from typing import Any
 
 import apsw
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 from bot.log.history import LogSlot
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry
 from bot.record.text import Place, Text
-from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 
 Row = tuple[Any, ...]
 """A row as SQLite returns it; its columns depend on the statement."""

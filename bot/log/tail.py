@@ -7,10 +7,10 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator
 
+from bot.basics.vocabulary import Index, Instant
 from bot.log.errors import Stopped
 from bot.log.history import HistoryReader
 from bot.record.entry import CommittedEntry
-from bot.vocabulary import Index, Instant
 
 MAX_CACHE_BYTES = 4 * 1024 * 1024
 _ENTRY_OVERHEAD_BYTES = 512

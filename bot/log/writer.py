@@ -10,11 +10,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from queue import SimpleQueue
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.log.history import Change, History, LogSlot
 from bot.log.port import Receipt
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 MAX_PROPOSALS_PER_SYNC = 512
 """The most proposals that are written with one sync."""

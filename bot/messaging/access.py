@@ -4,9 +4,10 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
-from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.port import GitHub
 from bot.messaging.label_names import LabelNameCache
@@ -16,7 +17,6 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories, find_consenting_user
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 
 ROLE_CACHE_TTL_MS = Duration(60_000)
 """How long GitHub's answer about a role stays in the cache."""

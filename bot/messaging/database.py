@@ -7,7 +7,7 @@ from typing import Any
 
 import apsw
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.system.private_files import ensure_private_file, make_journal_private
 
 BUSY_TIMEOUT_MS = 250

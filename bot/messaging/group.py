@@ -10,14 +10,14 @@ from typing import Any, TypeVar
 
 import structlog
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index
 from bot.log.errors import NoLeader, OutcomeUnknown
 from bot.log.port import Log
 from bot.messaging.peers import GroupView, MemberIdentity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
 from bot.system.notifier import Notifier
-from bot.vocabulary import Index
 
 _log = structlog.get_logger()
 Params = TypeVar("Params")

@@ -7,10 +7,10 @@ import json
 import zlib
 from typing import Any
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration
 from bot.config.messaging import MAX_REQUEST_SECONDS
-from bot.frozen import dataclass
 from bot.record.plain import to_plain
-from bot.vocabulary import Duration
 
 DEFAULT_DEADLINE_MS = Duration(5_000)
 MAX_DEADLINE_MS = Duration(1000 * MAX_REQUEST_SECONDS)

@@ -6,7 +6,8 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Callable
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.github import listing, reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
@@ -14,7 +15,6 @@ from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 CACHE_TTL_MS = Duration(600_000)
 """How long the label names of a repository stay in the cache."""

@@ -3,9 +3,9 @@
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from typing import Protocol
 
-from bot.errors import Misconfigured
-from bot.frozen import dataclass
-from bot.vocabulary import ReplicaId
+from bot.basics.errors import Misconfigured
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import ReplicaId
 
 MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 """The largest message that one member may send to another."""

@@ -9,10 +9,11 @@ import structlog
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.config.folder import get_events_path
 from bot.config.messaging import QUEUES
-from bot.errors import Outage
-from bot.frozen import dataclass
 from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.messaging.access import RepositoryAccess
@@ -35,7 +36,6 @@ from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.payload import Payload
 from bot.state.model import State
 from bot.system.supervisor import RestartablePart, TaskSupervisor
-from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,11 +7,12 @@ from secrets import token_hex
 
 from starlette.requests import Request
 
+from bot.basics.errors import BrokenInvariant, Misconfigured, UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index
 from bot.config.folder import get_token_hashes_path
 from bot.config.messaging import CLIENT_NAME_ADVICE, CLIENT_NAME_PATTERN, INSTANCE_HEADER
 from bot.config.values import quote_for_error
-from bot.errors import BrokenInvariant, Misconfigured, UserMistake
-from bot.frozen import replace
 from bot.log.history import START_INDEX, HistoryReader
 from bot.log.port import Log
 from bot.messaging.group import ReplicaGroup, append_with_retry
@@ -21,7 +22,6 @@ from bot.record.entry import Proposal
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
 from bot.system.notifier import Notifier
-from bot.vocabulary import Index
 from bot.webhooks.request_body import BodyRefused
 
 TOKENS_LOG_KEY = "tokens"

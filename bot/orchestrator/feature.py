@@ -1,7 +1,7 @@
 """Defines ``Feature``, through which a feature plugs its commands, rules, state and workers into the core.
 
-The core treats what a feature registers like its own definitions. ``bot/feature_list.py`` lists the features,
-and ``bot/features/mute/`` is a small one to read first.
+The core treats what a feature registers like its own definitions. ``bot/features/feature_list.py`` lists the features,
+and ``bot/features/upkeep/mute/`` is a small one to read first.
 
 The fields use these words. An *inbound* is what arrives, such as a webhook or the call of a tool. A rule or a
 command's handler decides it, and returns *facts*, which folds apply to the state, and *actions*, which are writes on
@@ -11,9 +11,11 @@ GitHub. A *message* is the content of a reply, before a renderer turns it into t
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Generic
 
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry, Row
+from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId
 from bot.commands.catalogue import COMMANDS
 from bot.commands.command_spec import CommandSpec
-from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.act.write_table import WRITE_KINDS
 from bot.orchestrator.inputs.adoption import ADOPTION_TABLES
@@ -31,7 +33,6 @@ from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
 from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
-from bot.registry import Registry, Row
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
 from bot.state.fold.facts import FOLDS, FactFold
@@ -39,7 +40,6 @@ from bot.state.fold.receipts import RECEIPT_HANDLERS, ReceiptHandler
 from bot.state.maintained_aspects import MAINTAINED_ASPECTS, MaintainedAspect
 from bot.state.model import FEATURE_TABLE_NAMES
 from bot.state.tables import FEATURE_TABLES, FeatureTable
-from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 
 class Extension(Generic[Row]):

@@ -6,13 +6,13 @@ all other work.
 
 from collections.abc import Callable
 
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync.survey_worker import is_undecided_survey
 from bot.record.payload import Payload, Received, Unparked
-from bot.vocabulary import InstallationId, Instant
 
 MIN_TRIES_PER_PRIMARY = 3
 """The number of tries that each primary makes before it may park a cause."""

@@ -7,13 +7,13 @@ rights of their writers: otherwise a scan of other people's repositories would s
 from collections.abc import Iterator
 from dataclasses import fields
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, is_filled_by_scan
 from bot.state.model import LinkRecord, Proof, State
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref
-from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.work.no_work import has_epic_label, is_bot_maintained_list, is_discussion
 from bot.work.status import WorkModel, build_work_for_readers
 

@@ -8,7 +8,8 @@ from typing import Protocol
 
 import structlog
 
-from bot.errors import RequestParked
+from bot.basics.errors import RequestParked
+from bot.basics.vocabulary import Index, Instant
 from bot.log.port import Fence
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import find_last_active_time
@@ -16,7 +17,6 @@ from bot.record.entry import CommittedEntry
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.message import Message
 from bot.record.payload import Decided, Parked, Payload
-from bot.vocabulary import Index, Instant
 
 _logger = structlog.get_logger()
 

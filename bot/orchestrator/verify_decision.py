@@ -7,8 +7,9 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace as changed
 from itertools import takewhile
 
-from bot.errors import Outage
-from bot.frozen import dataclass, replace
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Instant
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.decision_worker import (
     DECIDING,
@@ -35,7 +36,6 @@ from bot.record.payload import Decided, Parked
 from bot.record.text import SALT_BYTES
 from bot.state.fold import evolve
 from bot.state.pending import MAX_CLOCK_SKEW
-from bot.vocabulary import Instant
 
 OUTDATED = "it is based on a state that has changed"
 DIFFERENT = "deciding it again gives another result"

@@ -9,9 +9,9 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import TYPE_CHECKING, NewType
 
+from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId, TextId
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.vocabulary import CommentId, Instant, IssueId, RepoId, TextId
 
 ActionId = NewType("ActionId", str)
 

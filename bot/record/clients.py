@@ -6,10 +6,10 @@ These entries are not part of the state: see ``bot/messaging/``.
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.record.kind import kind
 from bot.record.snapshots import Actor
-from bot.vocabulary import Index, IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)

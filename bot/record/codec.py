@@ -11,7 +11,9 @@ from typing import Any, Generic, TypeVar, Union, get_args
 
 import msgspec
 
-from bot.errors import BrokenInvariant, NewerLedger
+from bot.basics.errors import BrokenInvariant, NewerLedger
+from bot.basics.registry import cache_until_registries_change
+from bot.basics.vocabulary import IssueId, ReplicaId, TextId
 from bot.record import upcasters
 from bot.record.action import Actions, Reply
 from bot.record.detail import Details
@@ -21,8 +23,6 @@ from bot.record.kind import ALL_KINDS, CLASS_BY_KIND, KIND_BY_CLASS
 from bot.record.observed import DecisionObservations
 from bot.record.payload import Decided, Payload, Read, Received, TermStarted, TextsErased
 from bot.record.text import Text
-from bot.registry import cache_until_registries_change
-from bot.vocabulary import IssueId, ReplicaId, TextId
 
 DocumentT = TypeVar("DocumentT")
 TaggedT = TypeVar("TaggedT")

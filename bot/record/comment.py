@@ -8,7 +8,7 @@ comment.
 
 from enum import StrEnum
 
-from bot.vocabulary import CommentId
+from bot.basics.vocabulary import CommentId
 
 MAX_COMMENT_NUMBER = 2**59
 """The largest comment number of GitHub that can have an id: with one more digit, it still fits in 64 bits."""

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
 from bot.record.kind import kind
-from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,10 +4,10 @@ research``.
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
-from bot.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 
 MAX_CHOSEN_REPOSITORIES = 200
 """The most repositories that one split can be for."""

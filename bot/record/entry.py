@@ -1,8 +1,8 @@
 """Defines a log entry whose payload is still bytes. ``bot/log`` stores it without knowing what it means."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.record.text import Text
-from bot.vocabulary import Index, Instant, Term
 
 MAX_ENTRY_BYTES = 512 * 1024
 """The maximum size of one entry's payload. ``/ecos merge`` for 200 pull requests takes more than half of it."""

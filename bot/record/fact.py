@@ -1,12 +1,12 @@
 """Defines the facts of the core: what a decision found out. ``bot/state`` folds them into the state."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import FOREVER, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import Fact as Fact  # noqa: PLC0414 modules import it from here
 from bot.record.kind import kind
 from bot.record.link import Evidence, Origin, Provenance, StatedBlocker
 from bot.record.message import Message
-from bot.vocabulary import FOREVER, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 
 DELETED_TEXT_TIME = FOREVER
 """The timestamp that a deleted text gets, so that no older webhook brings it back."""

@@ -2,9 +2,9 @@
 ``bot/cluster/group/roster.py``.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import ReplicaId
 from bot.record.kind import kind
-from bot.vocabulary import ReplicaId
 
 
 @dataclass(frozen=True, slots=True)

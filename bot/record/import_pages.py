@@ -1,10 +1,10 @@
 """Defines the pages that an import reads from GitHub's lists, one for each log entry, and the import's progress."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId, IssueRef, RepoId, TextId
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Origin
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Source
-from bot.vocabulary import Index, Instant, IssueId, IssueRef, RepoId, TextId
 
 Query = tuple[tuple[str, str], ...]
 

@@ -7,6 +7,7 @@ whether a snapshot is newer than the state.
 
 from enum import StrEnum
 
+from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 from bot.record.import_pages import PageListed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
@@ -18,7 +19,6 @@ from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noq
 from bot.record.snapshots import RunSnapshot as RunSnapshot  # noqa: PLC0414
 from bot.record.snapshots import Source as Source  # noqa: PLC0414
 from bot.record.text import Span
-from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 
 
 @kind("work-failed")

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Mapping
 from typing import TypeVar, dataclass_transform
 
-from bot.frozen import dataclass, field
-from bot.registry import Registry
+from bot.basics.frozen import dataclass, field
+from bot.basics.registry import Registry
 
 RecordT = TypeVar("RecordT")
 

@@ -2,11 +2,11 @@
 ``LeaveThreadRequested``.
 """
 
+from bot.basics.vocabulary import CommentId, IssueId
 from bot.record.action import Action, ActionId, Reaction
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
-from bot.vocabulary import CommentId, IssueId
 
 ReplyDigests = tuple[tuple[ActionId, str], ...]
 """Pairs of a reply's action id and the digest of the text that ecos wrote last, which is empty if the receipt

@@ -2,10 +2,10 @@
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Instant, IssueId, Permission, Relation, TextId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.text import Span
-from bot.vocabulary import CommentId, Instant, IssueId, Permission, Relation, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 
 @dataclass(frozen=True, slots=True)

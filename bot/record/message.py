@@ -3,11 +3,11 @@
 from enum import StrEnum
 from typing import ClassVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.record.kind import kind
 from bot.record.observed import LateCommandSkipReason, MissingAppPermissions
 from bot.record.text import Span
-from bot.vocabulary import IssueId
 
 
 class MistakeKind(StrEnum):

@@ -4,12 +4,23 @@ without GitHub.
 
 from enum import StrEnum
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import (
+    DAY,
+    CommentId,
+    Duration,
+    Instant,
+    IssueId,
+    IssueRef,
+    Permission,
+    RepoId,
+    UserId,
+    Visibility,
+)
 from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import kind
 from bot.record.link import Origin
-from bot.vocabulary import DAY, CommentId, Duration, Instant, IssueId, IssueRef, Permission, RepoId, UserId, Visibility
 
 SCANNER_USER_ID = UserId(-1)
 """The placeholder for the App's account during ``ecos scan``, which has no account and writes nothing."""

@@ -5,14 +5,14 @@ from typing import Any, Generic, final
 
 import msgspec
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import cache_until_registries_change
+from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId
 from bot.record import codec
 from bot.record.codec import TaggedT
 from bot.record.link import Origin
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Read
-from bot.registry import cache_until_registries_change
-from bot.vocabulary import CommentId, Instant, IssueId, RepoId
 
 _COMMENT_PREFIX = b'{"inbound":{"kind":"comment-written",'
 

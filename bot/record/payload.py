@@ -6,7 +6,19 @@ that cannot be decided gets ``Parked`` instead.
 
 from enum import StrEnum
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import (
+    AttemptId,
+    CommentId,
+    DeliveryId,
+    Index,
+    Instant,
+    IssueId,
+    ReplicaId,
+    RepoId,
+    Term,
+    TextId,
+)
 from bot.record.action import Action, ActionId
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.detail import Details
@@ -17,7 +29,6 @@ from bot.record.kind import kind
 from bot.record.observed import DecisionObservations
 from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place
-from bot.vocabulary import AttemptId, CommentId, DeliveryId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 
 
 @kind("term-started")

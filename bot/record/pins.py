@@ -5,8 +5,8 @@ A *trial* moves the pins of a pull request in a scratch checkout, before its lib
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
-from bot.vocabulary import RepoId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
 
 
 class PinFate(StrEnum):

@@ -7,8 +7,8 @@ import re
 from enum import StrEnum
 from fnmatch import fnmatchcase
 
-from bot.frozen import dataclass
-from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoId, RepoName
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoId, RepoName
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -9,10 +9,12 @@ from dataclasses import fields, is_dataclass
 from enum import StrEnum
 from typing import Any, TypeVar, cast
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
 
 RecordT = TypeVar("RecordT")
 
+MAX_COMMAND_CHARS = 500
+"""The number of characters that the bot keeps of a command."""
 MAX_PROOF_ROWS = 50
 """The number of tests, files, criteria or findings that a proof keeps."""
 MAX_PROOF_TEXT_CHARS = 600

@@ -3,7 +3,7 @@
 In a reading, a profile's agent reads scratch checkouts, publishes nothing, and answers in one file.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.record.draft import CrewFault
 
 PLANNING_KIND = "planning"

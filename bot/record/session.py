@@ -4,8 +4,8 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import NewType
 
-from bot.frozen import dataclass
-from bot.vocabulary import Instant
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 
 SessionId = NewType("SessionId", str)
 """The id of a session: eight hexadecimal digits."""

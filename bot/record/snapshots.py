@@ -5,8 +5,8 @@ showed them.
 from enum import StrEnum
 from hashlib import sha256
 
-from bot.frozen import dataclass, replace
-from bot.vocabulary import (
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import (
     CommentId,
     DeliveryId,
     InstallationId,

@@ -7,8 +7,8 @@ erasing removes text and salt together. The salt is passed in, since this packag
 from collections.abc import Callable
 from hashlib import sha256
 
-from bot.frozen import dataclass
-from bot.vocabulary import CommentId, Instant, RepoId, TextId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Instant, RepoId, TextId
 
 TIME_PREFIX_BYTES = 6
 """The length of the public prefix of a salt and of a text's id, which holds the time in milliseconds.

@@ -7,7 +7,7 @@ old number to ``STEPS``, and keep the golden file.
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from bot.errors import NewerLedger
+from bot.basics.errors import NewerLedger
 
 Document = dict[str, Any]
 UpcastStep = Callable[[Document], Document]

@@ -7,9 +7,9 @@ from contextlib import aclosing
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
-from bot.backoff import compute_backoff
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.vocabulary import Duration
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Duration
 
 INITIAL_BACKOFF_SECONDS = 0.1
 MAX_BACKOFF_SECONDS = 5.0

@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from msgspec import structs
 
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import NEXT
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.features.agents.runs.operations import NEXT
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import MAX_BACKOFF_SECONDS
 from bot.runner.jobs.offers import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
+from bot.runner_api import runs
 
 
 def add_fallbacks(request: runs.Next, profiles: Iterable[AgentLaunchProfile]) -> runs.Next:

@@ -5,8 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Literal
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.vocabulary import Instant, IssueRef, Language, RepoName
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import launch
@@ -21,9 +20,10 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner.prompts.task import AttemptSituation, render_prompt
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import RunnerJob
 from bot.system.clock import wall_clock
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import Instant, IssueRef, Language, RepoName
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -2,11 +2,11 @@
 
 from typing import NamedTuple
 
-from bot.features.runs.arguments import PushedWork
-from bot.features.runs.pin_arguments import FailedCommand, PassedTests
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner_api.pins import FailedCommand, PassedTests
+from bot.runner_api.runs import PushedWork
 
 
 class PlannedPush(NamedTuple):

@@ -11,10 +11,8 @@ from contextlib import nullcontext, suppress
 
 from msgspec.structs import replace
 
-from bot.errors import Outage
-from bot.features.runs import arguments as runs
-from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob, WaitingJob
-from bot.features.runs.operations import LIST, NEXT
+from bot.basics.errors import Outage
+from bot.features.agents.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -30,6 +28,8 @@ from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
+from bot.runner_api import runs
+from bot.runner_api.jobs import OfferedProfile, TakeJob, WaitingJob
 from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10

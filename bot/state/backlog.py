@@ -7,12 +7,12 @@ from collections import defaultdict
 from collections.abc import Callable, Collection
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, InstallationId, Instant, RepoId
 from bot.record.action import Action, DesiredStateAction
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
-from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 
 class BacklogKind(StrEnum):

@@ -1,14 +1,14 @@
 """Judges the checks of one commit, for merges, repairs, turns and reviews. No other code decides that. Pure.
 
-The results come from GitHub (``features/merging/ci_results.py``) or from the state (``feature_tables/ci_runs.py``),
-which has only those that passed or failed.
+The results come from GitHub (``features/pulls/merging/ci_results.py``) or from the state
+(``feature_tables/ci_runs.py``), which has only those that passed or failed.
 """
 
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
 
-from bot.frozen import dataclass, replace
-from bot.vocabulary import Instant
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Instant
 
 RECENT_PULLS_TO_SAMPLE = 5
 """The number of other pull requests from which ecos learns which checks to expect."""

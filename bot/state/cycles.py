@@ -9,9 +9,9 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 
+from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.record.link import Link
 from bot.state.model import State
-from bot.vocabulary import IssueId, Relation, RepoId
 
 ACYCLIC_RELATIONS = (Relation.DEPENDS_ON, Relation.PART_OF)
 """The relations in which a cycle is a mistake."""

@@ -3,9 +3,9 @@
 GitHub can redeliver them for some days. Once one is lost for good, all changes since then are imported again.
 """
 
+from bot.basics.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant, RepoId
 from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled
 from bot.state.model import State
-from bot.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant, RepoId
 
 GITHUB_HOST = "github.com"
 

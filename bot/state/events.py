@@ -5,14 +5,14 @@ Events contain no texts of people, so the log always leads to the same events, e
 
 from collections.abc import Callable, Iterable, Mapping
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.record.link import Link
 from bot.record.payload import Decided, Done, Payload, Received
-from bot.registry import Registry
 from bot.state import keys
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemState, RepoId
 
 Scalar = str | int | bool | None
 

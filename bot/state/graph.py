@@ -8,7 +8,8 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from operator import attrgetter
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.record.fact import ItemBodyTextSeen
 from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
 from bot.record.policy import ConfigFileLocation, FileKind
@@ -19,7 +20,6 @@ from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vo
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.table import Key, Table, Value
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 
 MAX_BODY_EDITS_KEPT = 8
 """How many edits of an item's body are kept. The limit applies separately to people's edits and to those of ecos."""

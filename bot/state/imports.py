@@ -6,12 +6,12 @@ unlike GitHub's. A server with a user's token does the same, with ids far above 
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import DAY, FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 from bot.record.import_pages import ImportAdvanced, ImportBegun, Query, RelationSummary
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 
 TOKEN_INSTALLATION_ID_BASE = 2**52
 """The number that is added to an owner's id to give the id of the synthetic installation for a user's token."""

@@ -6,7 +6,7 @@ what its keys name.
 
 from functools import lru_cache
 
-from bot.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import IssueId, RepoId
 
 POLICY = "policy"
 """The key of the policy and of the configuration files."""

@@ -6,13 +6,13 @@ Each feature declares a row for its own aspect.
 from collections.abc import Callable
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import CommentId, IssueId
 from bot.record.action import Aspect
 from bot.record.payload import Done
-from bot.registry import Registry, cache_until_registries_change
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, IssueId
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,20 @@ from typing import Any
 
 from immutables import Map
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import (
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    Permission,
+    RepoId,
+    RepoName,
+    Term,
+    TextId,
+    UserId,
+)
 from bot.record.action import ActionId, Aspect, Restore
 from bot.record.draft import ModelUsage
 from bot.record.fact import ItemBodyTextSeen
@@ -21,7 +34,6 @@ from bot.record.observed import AppIdentitySeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, ConfigFileLocation, Policy
 from bot.record.text import Place, Span
-from bot.registry import Registry
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.pending import (
     ActionRefusal,
@@ -33,7 +45,6 @@ from bot.state.pending import (
     WrittenAspect,
 )
 from bot.state.table import Table, TransientTable
-from bot.vocabulary import Index, InstallationId, Instant, IssueId, Permission, RepoId, RepoName, Term, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)

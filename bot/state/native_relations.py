@@ -3,9 +3,9 @@
 A relation that a person made is evidence for the link. A relation that ecos made only displays the link.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, Relation, TextId
 from bot.record.link import MirrorEnd, Provenance
-from bot.vocabulary import Instant, Relation, TextId
 
 MIRRORED_RELATIONS = frozenset({Relation.PART_OF, Relation.DEPENDS_ON})
 """The relations that GitHub has too, as sub-issues and issue dependencies."""

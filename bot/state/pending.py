@@ -4,11 +4,11 @@ They are frozen, and only ``fold_entry`` and its folds make them. A stored time 
 wrong clock: it does not count as recent, and nothing waits for it.
 """
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 from bot.record.action import Action
 from bot.record.detail import Details
 from bot.record.payload import PermanentWriteRefusal
-from bot.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 
 MAX_CLOCK_SKEW = Duration(60_000)
 """The tolerated clock skew: between two replicas, or when one clock is corrected."""

@@ -7,12 +7,12 @@ sees it, and nothing is read or written there.
 
 from immutables import Map
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, Duration, Index, Instant, RepoId
 from bot.record.fact import RepositoryAccessChanged
 from bot.state import graph, keys
 from bot.state.model import Absence, State
 from bot.state.pending import PendingAction, WaitingCause
-from bot.vocabulary import DAY, Duration, Index, Instant, RepoId
 
 UNREACHABLE_RETENTION = Duration(30 * DAY)
 """How long a repository is kept while it is out of reach.

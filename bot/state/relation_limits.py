@@ -6,9 +6,9 @@ GitHub counts relations to hidden issues too, and shows their number to everybod
 from collections.abc import Iterator
 from itertools import islice
 
+from bot.basics.vocabulary import IssueId, Relation
 from bot.record.link import Link, MirrorEnd
 from bot.state.model import State
-from bot.vocabulary import IssueId, Relation
 
 MAX_RELATIONS_PER_ISSUE = {Relation.PART_OF: 100, Relation.DEPENDS_ON: 50}
 """The limits: sub-issues of a parent, closed ones included; dependencies of an issue, in each direction.

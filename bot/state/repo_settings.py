@@ -7,7 +7,8 @@ of other owners, and none once ecos is uninstalled from its repository. The modu
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import (
     OWNER_CONFIG_REPOSITORY,
@@ -22,7 +23,6 @@ from bot.record.policy import (
 )
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
-from bot.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
 
 DEFAULT_HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 

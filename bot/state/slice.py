@@ -10,6 +10,7 @@ from operator import attrgetter
 
 from immutables import Map
 
+from bot.basics.vocabulary import Index, IssueId
 from bot.record.action import Aspect
 from bot.record.link import Link, Origin
 from bot.record.payload import Read
@@ -18,7 +19,6 @@ from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import INITIAL_VERSION, STATE_FIELD_NAMES, LinkRecord, State
 from bot.state.pending import WrittenAspect
 from bot.state.table import Table, TableView, Value, build_table_subset
-from bot.vocabulary import Index, IssueId
 
 ItemSet = Mapping[IssueId, None]
 """An ordered set of items, held as the keys of a mapping."""

@@ -11,8 +11,9 @@ from typing import Any, TypeAlias
 
 from immutables import Map
 
-from bot.errors import BrokenInvariant
-from bot.frozen import dataclass
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, StateHash, Term
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
 from bot.record.codec import KindTaggedJson
@@ -37,7 +38,6 @@ from bot.state.pending import (
 )
 from bot.state.table import Key, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
-from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, StateHash, Term
 
 Pairs: TypeAlias = tuple[tuple[Key, Value], ...]
 """The form of a map in a snapshot: its key-value pairs, sorted by key."""

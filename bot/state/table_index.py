@@ -5,10 +5,10 @@ from typing import Generic, TypeVar
 
 from immutables import Map
 
+from bot.basics.vocabulary import IssueId
 from bot.state.model import State
 from bot.state.table import Value
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId
 
 Derived = TypeVar("Derived")
 

@@ -7,13 +7,13 @@ removed with it.
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Generic
 
-from bot.frozen import dataclass
-from bot.registry import Registry, cache_until_registries_change
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import Index, InstallationId, IssueId
 from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
 from bot.state.table import Key, Table, TableView, Value, build_table_subset
-from bot.vocabulary import Index, InstallationId, IssueId
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,8 @@ must be allowed to see everything. What a thread may show is decided elsewhere.
 from collections import Counter
 from collections.abc import Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, IssueRef, Relation, Term
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.inbound import ItemSnapshot
@@ -17,7 +18,6 @@ from bot.state.cycles import find_all_cycles
 from bot.state.keys import make_item_key
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import LinkRecord, State
-from bot.vocabulary import CommentId, Index, Instant, IssueId, IssueRef, Relation, Term
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,11 +3,11 @@
 from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
+from bot.basics.vocabulary import CommentId, IssueId, RepoId, RepoName, UserId, Visibility
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
 from bot.state.imports import is_scan_installation
 from bot.state.model import Repository, State
-from bot.vocabulary import CommentId, IssueId, RepoId, RepoName, UserId, Visibility
 
 
 def may_name_repository(

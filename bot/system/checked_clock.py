@@ -11,10 +11,10 @@ from contextlib import suppress
 
 import structlog
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.system.http_date import parse_http_instant
 from bot.system.reports import ClockReport
 from bot.system.tasks import wait_for
-from bot.vocabulary import Duration, Instant
 
 TOLERANCE_MS = Duration(30_000)
 """The largest difference at which two clocks still agree. ``Date`` has whole seconds, and a response takes time."""

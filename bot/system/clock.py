@@ -5,7 +5,7 @@ Only code that builds the production objects reads them. All other code is given
 
 import time
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 
 def wall_clock() -> Instant:

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 
 def parse_http_date(text: str | None) -> datetime | None:

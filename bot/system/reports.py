@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 
 class ClockReport(TypedDict):

@@ -4,8 +4,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from bot.basics.vocabulary import Instant
 from bot.system.private_files import write_private_file
-from bot.vocabulary import Instant
 
 MAX_STORED_SLEEPS = 1_000
 

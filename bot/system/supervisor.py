@@ -10,8 +10,8 @@ from typing import Any, Protocol
 
 import structlog
 
-from bot.backoff import compute_backoff
-from bot.errors import Outage
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Outage
 from bot.system.reports import TasksReport
 from bot.system.tasks import cancel_and_wait
 

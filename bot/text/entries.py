@@ -2,7 +2,7 @@
 
 from enum import Enum, StrEnum
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.mentions import ItemMention
 
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 ISSUE_TRAILER = "Ecos-Issue"
 DROP_TRAILER = "Ecos-Dropped"

@@ -9,7 +9,8 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Relation
 from bot.text.entries import PlanOutline
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.reader import parse_markdown
@@ -37,7 +38,6 @@ from bot.text.sentences.trailers import (
     is_inline_code_saying_no_dependency,
 )
 from bot.text.sentences.wrapped_lines import join_wrapped_lines
-from bot.vocabulary import Relation
 
 MAX_EVIDENCE_CHARS = 120
 """The maximum length, in code points, of the words that are kept as proof of a statement."""

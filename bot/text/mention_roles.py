@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from enum import Enum
 from itertools import pairwise
 
+from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import ItemMention, MentionInLine, find_line_mentions
 from bot.text.phrases import MAX_PHRASE_WORDS, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import MAX_RELATION_WORD_CHARS, GrammarSettings, normalize_words
-from bot.vocabulary import Relation
 
 
 class MentionRole(Enum):

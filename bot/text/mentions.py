@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from bot import frozen
+from bot.basics import frozen
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.relations import GrammarSettings

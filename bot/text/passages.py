@@ -13,7 +13,7 @@ from textwrap import wrap
 
 from markdown_it import MarkdownIt
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.hidden_text import blank_hidden_text
 from bot.text.lazy_pattern import compile_lazily

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from itertools import product
 from types import MappingProxyType
 
+from bot.basics.vocabulary import Relation
 from bot.text.relations import DirectedRelation
-from bot.vocabulary import Relation
 
 MAX_PHRASE_WORDS = 5
 """The maximum number of words in a phrase."""

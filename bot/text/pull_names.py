@@ -1,11 +1,11 @@
 """Reads which issues the title and the branch name of a pull request claim to work on."""
 
+from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.links import LinkStatement, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention, count_possible_mentions
 from bot.text.relations import GrammarSettings
-from bot.vocabulary import Relation
 
 MAX_TITLE_CHARS = 256
 """GitHub's limit on the length of a title, in characters."""

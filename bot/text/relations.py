@@ -9,9 +9,9 @@ from collections.abc import Container, Iterable, Mapping
 from functools import cache
 from types import MappingProxyType
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
-from bot.vocabulary import Relation
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ A wrong pair would hide open work, so all words of the shorter text must occur i
 
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words
 from bot.text.words import extract_keywords

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from hashlib import sha256
 from itertools import chain
 
-from bot.errors import UserMistake
-from bot.frozen import dataclass
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import (
     MAX_PARSED_LINES,

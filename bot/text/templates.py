@@ -14,9 +14,9 @@ from pathlib import Path
 from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
+from bot.basics.vocabulary import Language
 from bot.text.escape import escape_for_github, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
-from bot.vocabulary import Language
 
 __all__ = ["Markdown", "MessageTemplates"]
 

@@ -3,7 +3,7 @@
 import re
 from enum import Enum, auto
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.project_command import Command
 
 

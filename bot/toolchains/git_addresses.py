@@ -2,7 +2,7 @@
 
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 GIT_ONLY_HOST = "github.com."
 """A spelling of github.com that package managers do not know, so that they leave its repositories to git."""

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 Command = tuple[str, ...]
 """A program and its arguments."""

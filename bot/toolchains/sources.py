@@ -8,7 +8,7 @@ import posixpath
 import re
 from collections.abc import Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import ProjectFiles
 

@@ -3,12 +3,12 @@
 import re
 from collections.abc import Callable, Collection
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import Library, Link, LinkRequest, MoveRequest, Pin, PinMove, ProjectFiles, Toolchain
-from bot.vocabulary import PinKind
 
 _MANIFEST = ".gitmodules"
 _UPDATE = ("git", "submodule", "update", "--init", "--recursive")

@@ -5,11 +5,11 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import PurePath
 from urllib.parse import quote
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.conventions import SuiteConventions
-from bot.vocabulary import PinKind
 
 LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""

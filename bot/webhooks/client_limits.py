@@ -4,7 +4,7 @@ from collections.abc import Collection
 from ipaddress import IPv6Network
 from typing import Protocol, TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 SocketAddress = tuple[str, int | None] | None
 """Address and port of one end of a connection, as ASGI has them."""

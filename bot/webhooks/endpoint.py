@@ -14,12 +14,12 @@ from typing import NamedTuple, Protocol
 import structlog
 from starlette.types import Receive, Scope, Send
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DeliveryId, Duration
 from bot.record import codec
 from bot.record.entry import MAX_ENTRY_BYTES, Proposal
 from bot.record.payload import Received, make_webhook_cause
 from bot.record.text import Text
-from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, ClientQuota
 from bot.webhooks.request_body import BodyMemoryLimiter, BodyRefused, Disconnected, read_body
 from bot.webhooks.signature import has_valid_signature, parse_signature_header

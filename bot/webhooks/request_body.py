@@ -9,7 +9,7 @@ from sys import maxsize
 
 from starlette.types import Receive, Scope
 
-from bot.vocabulary import Duration
+from bot.basics.vocabulary import Duration
 from bot.webhooks.client_limits import ClientQuota, get_client_address
 
 

@@ -6,11 +6,11 @@ Every list of plans is sorted by this.
 from collections.abc import Iterable, Iterator, Mapping
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DAY, Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import DAY, Instant, IssueId
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel

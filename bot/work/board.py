@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterable
 from functools import partial
 from operator import is_
 
+from bot.basics.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.state.model import State
-from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.changes import (
     compute_graph_fingerprint,
     find_affected_items,

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
+from bot.basics.vocabulary import DAY, IssueId, RepoId
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
@@ -26,7 +27,6 @@ from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, IssueId, RepoId
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_items_that_pull_solves_or_mentions
 from bot.work.status import WorkModel

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from enum import Enum
 from typing import Protocol
 
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
@@ -11,7 +12,6 @@ from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import should_close_issues
-from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.graph import Graph
 
 

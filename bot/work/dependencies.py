@@ -2,7 +2,8 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.branches import contains_change_of
@@ -10,7 +11,6 @@ from bot.state.feature_tables.drops import list_dropped_bases
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.endings import get_end_reason, is_done, is_dropped
 from bot.work.graph import Graph, find_reachable, list_proofs_written_in_source_item
 from bot.work.reasons import STATUS_BY_REASON, WorkStatus

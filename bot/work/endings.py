@@ -1,9 +1,9 @@
 """Determines whether an item has ended as done or as dropped."""
 
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 
 

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from functools import partial
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.record.link import Link
 from bot.state.events import StateTransition
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.changes import (
     compute_graph_fingerprint,
     find_affected_items,

@@ -5,12 +5,12 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from functools import cached_property
 from typing import Any, TypeVar
 
+from bot.basics.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof, State
 from bot.state.repo_settings import find_master_issues
-from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.work.listing import PlanEntryListing, build_plan_entry_listing
 from bot.work.neighbours import LinkedItems, Neighbours
 from bot.work.pulls import has_pull_as_parent, is_valid_implementation_link, may_be_parent

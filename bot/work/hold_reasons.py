@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from operator import attrgetter
 
+from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.action import BLOCKED_LABEL
 from bot.state import repo_settings
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
@@ -13,7 +14,6 @@ from bot.state.feature_tables.joint_runs import (
     find_first_member,
 )
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.dependencies import DependencyGraph
 from bot.work.reasons import ReasonKind, StatusReason, WorkStatus
 from bot.work.stops import find_stopped_plan, has_own_stop

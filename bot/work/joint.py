@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.holds import QUESTIONS, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, get_stored_together_choice
-from bot.vocabulary import IssueId
 from bot.work.endings import is_done
 from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work

@@ -2,8 +2,8 @@
 
 from collections.abc import Collection
 
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.landings import LANDINGS, Landing
-from bot.vocabulary import IssueId
 from bot.work.status import WorkModel
 
 

@@ -4,12 +4,12 @@ from collections import defaultdict
 from collections.abc import Callable, Mapping
 from typing import Protocol
 
-from bot.frozen import dataclass, field, replace
+from bot.basics.frozen import dataclass, field, replace
+from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.plans import FILED_LINES, MATCHED_PARTS, PLAN_ENTRIES, PlanEntries
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.neighbours import Neighbours
 
 

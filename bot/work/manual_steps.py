@@ -3,10 +3,10 @@
 The mark is a label, so it shows on GitHub, outlasts the ledger, and can be set and removed by hand.
 """
 
+from bot.basics.vocabulary import IssueId, ItemKind
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import IssueId, ItemKind
 
 MANUAL_STEP_LABEL = "manual-step"
 _LABEL_DIGEST = hash_label_as_skill(MANUAL_STEP_LABEL)

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from bot.basics.vocabulary import IssueId
 from bot.record.link import Link
-from bot.vocabulary import IssueId
 
 LinkedItems = Mapping[IssueId, Link]
 """A mapping from items to the link that leads to each of them."""

@@ -3,13 +3,13 @@
 from collections.abc import Callable
 from itertools import product
 
+from bot.basics.vocabulary import IssueId, ItemKind, Permission
 from bot.record.link import Origin
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
 from bot.text.skills import hash_skill
-from bot.vocabulary import IssueId, ItemKind, Permission
 from bot.work.graph import Graph
 
 

@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Sequence
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.state.feature_tables.uses import Use
 from bot.state.model import State
-from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel

@@ -3,11 +3,11 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, ItemKind, Relation
 from bot.record.fact import PlanEntry
 from bot.record.link import Origin
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import find_reachable
 from bot.work.landings import has_harmful_landing
 from bot.work.reasons import WorkStatus

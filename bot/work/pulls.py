@@ -1,11 +1,11 @@
 """The rules for links between pull requests and issues."""
 
+from bot.basics.vocabulary import IssueId, ItemKind, Relation
 from bot.record.link import Link
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.vocabulary import IssueId, ItemKind, Relation
 
 
 def may_be_parent(parent: IssueId, part: IssueId, state: State) -> bool:

@@ -4,13 +4,13 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache
 from itertools import islice
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
 from bot.work.graph import find_reachable
 from bot.work.plan import find_remaining_items

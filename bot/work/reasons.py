@@ -5,10 +5,10 @@ An item with several reasons has the first status, in the order of ``WorkStatus`
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.record.text import Span
 from bot.state.feature_tables.claims import TakenReason
-from bot.vocabulary import IssueId
 
 
 class WorkStatus(StrEnum):

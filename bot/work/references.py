@@ -6,13 +6,13 @@ is done.
 
 from collections.abc import Callable, Iterable, Iterator
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
 from bot.record.link import Origin
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State, Statement
-from bot.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
 from bot.work.graph import Graph
 from bot.work.reasons import ReasonKind, StatusReason
 

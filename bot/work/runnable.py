@@ -1,7 +1,7 @@
 """Finds the issues that agents get when a person asks to run an issue or a plan."""
 
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.run_requests import find_script, is_run_requested
-from bot.vocabulary import IssueId
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus

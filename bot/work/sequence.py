@@ -4,12 +4,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Protocol
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.record.fact import PlanEntry, PlanOrderingSide
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.listing import Links, PlanEntryListing
 from bot.work.neighbours import LinkedItems
 

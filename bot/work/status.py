@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cache, cached_property
 from itertools import chain
 
+from bot.basics.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
@@ -18,7 +19,6 @@ from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import get_end_reason

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator
 from itertools import chain, islice
 
+from bot.basics.vocabulary import IssueId, Relation
 from bot.state.model import State
-from bot.vocabulary import IssueId, Relation
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent

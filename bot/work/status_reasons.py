@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterator
 
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import is_dropped

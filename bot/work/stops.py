@@ -1,8 +1,8 @@
 """Finds the stops that hold an issue: its own, and that of a plan which contains it."""
 
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
 from bot.state.model import State
-from bot.vocabulary import IssueId
 from bot.work.dependencies import DependencyGraph
 from bot.work.graph import find_reachable
 

@@ -2,7 +2,7 @@
 
 from itertools import islice
 
-from bot.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
 

@@ -2,12 +2,12 @@
 
 from collections.abc import Callable, Iterable
 
+from bot.basics.vocabulary import IssueId, Language
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, TakenReason
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import IssueId, Language
 from bot.work.reasons import ExplainedStatus, StatusReason, WorkStatus
 
 TEXTS = MessageTemplates(__file__)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.manual_steps import is_manual_step
 from bot.work.status import WorkModel

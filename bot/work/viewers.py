@@ -6,8 +6,8 @@ viewers who do not see them.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from bot.frozen import dataclass
-from bot.vocabulary import IssueId, RepoId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.work.references import BlockerReference
 
 MAX_VIEWER_GROUPS = 64

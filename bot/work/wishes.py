@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.deliveries import list_pull_deliveries
@@ -12,7 +13,6 @@ from bot.state.feature_tables.repairs import takes_remarks
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import WISHES, Wish, may_grow_by_wish
 from bot.state.model import State
-from bot.vocabulary import IssueId, RepoId
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo

@@ -18,15 +18,15 @@ from bot.api.operation import Tool
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
+from bot.app.operations import TOOLS
+from bot.basics.vocabulary import DAY, ReplicaId
 from bot.config.messaging import McpSettings
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
-from bot.operations import TOOLS
 from bot.record.clients import ApiTokenGrant
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, ReplicaId
 
 
 @cache

@@ -3,8 +3,9 @@
 import pytest
 
 from bot.api.attributed_text import AttributedText
-from bot.features.claims.trust import is_known_untrusted
-from bot.features.runs.service.issue_text import is_text_trusted
+from bot.basics.vocabulary import Permission
+from bot.features.agents.claims.trust import is_known_untrusted
+from bot.features.agents.runs.service.issue_text import is_text_trusted
 from bot.github.own.agent_mark import render_agent_mark
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide.writer_rights import PermissionCache
@@ -15,7 +16,6 @@ from bot.record.text import Span
 from bot.state.feature_tables.approvals import APPROVALS, BOT_EDITS, AgentWorkApproval, BotEdit
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import Statement
-from bot.vocabulary import Permission
 from bot.work.reasons import ReasonKind, StatusReason
 from tests.api.caller_harness import AccessHarness
 from tests.state.harness import ANNA, API, API_NAME, APP, BOB, BOT, ISSUE, NOW, WEB_NAME, build_state, change_item

@@ -14,7 +14,7 @@ from prometheus_client import CollectorRegistry
 from structlog.testing import capture_logs
 
 from bot.api.connection import ConnectionLimits, build_default_limits
-from bot.vocabulary import DAY
+from bot.basics.vocabulary import DAY
 from bot.webhooks.client_limits import ClientQuota, get_client_address
 from bot.webhooks.endpoint import MAX_BODY_BYTES
 from bot.webhooks.metrics import LOG_INTERVAL_SECONDS, RequestMetrics

@@ -8,7 +8,7 @@ import pytest
 from bot.api.operation import Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
 from bot.messaging.jsonrpc import Nothing
 
 pytestmark = pytest.mark.anyio

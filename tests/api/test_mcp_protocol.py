@@ -11,8 +11,8 @@ import pytest
 
 from bot.api.mcp_request import CAPABILITIES_META_KEY, REVISION_META_KEY, ProtocolError, parse_mcp_request
 from bot.api.mcp_server import McpPeer, McpReply, McpServer
-from bot.features.claims.operations import NEXT
-from bot.operations import TOOLS
+from bot.app.operations import TOOLS
+from bot.features.agents.tools.operations import NEXT
 from tests.api.mcp_stage import serve_mcp_endpoint
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 

@@ -5,12 +5,12 @@ import pytest
 
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import OperatorEndpoint
+from bot.app.operations import TOOLS
 from bot.config.messaging import McpSettings
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager, hash_token
-from bot.operations import TOOLS
 from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
-from tests.features.runs.booking_harness import book, build_running_state
+from tests.features.agents.runs.booking_harness import book, build_running_state
 
 pytestmark = pytest.mark.anyio
 

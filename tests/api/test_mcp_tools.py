@@ -7,8 +7,8 @@ import pytest
 from bot.api.arguments import build_failure
 from bot.api.mcp_request import dump_compact_json
 from bot.api.mcp_tools import describe_tool
-from bot.errors import UserMistake
-from bot.operations import TOOLS
+from bot.app.operations import TOOLS
+from bot.basics.errors import UserMistake
 from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
 
 LISTED = [*map(describe_tool, TOOLS.values())]

@@ -10,7 +10,7 @@ from starlette.requests import Request
 from structlog.testing import capture_logs
 
 from bot.api.operator import MAX_OPERATOR_REQUEST_BYTES, OperatorEndpoint
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from tests.webhooks.endpoints import TOKEN, EndpointHarness
 from tests.webhooks.serving import serve_app
 

@@ -6,12 +6,12 @@ from types import SimpleNamespace
 import pytest
 
 from bot.api.handlers import OperatorHandlers
-from bot.errors import UserMistake
-from bot.features.runs import arguments as runs
+from bot.basics.errors import UserMistake
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide import decision_worker
+from bot.runner_api import runs
 from bot.state.views import list_parked_causes
-from tests.features.runs.run_harness import PROFILE, RunHarness
+from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 
 def test_parked_command_is_answered_with_the_reason_and_what_to_do(monkeypatch):

@@ -20,13 +20,13 @@ from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
 from bot.api.server import get_socket_url, open_listening_socket
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.frozen import replace
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Duration
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jsonrpc import FORBIDDEN, MAX_DEADLINE_MS
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
-from bot.vocabulary import Duration
 from tests.webhooks.serving import serve_app
 
 ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), OperationEffect.READS)

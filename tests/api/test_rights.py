@@ -12,33 +12,33 @@ from bot.api.calls import OperationRunner
 from bot.api.handlers import MessagingHandlers, report_item_status
 from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.api.rpc.server import has_right
-from bot.errors import Outage, UserMistake
-from bot.features.claims.tools import context
-from bot.features.claims.tools.arguments import Ask, Context, Discovered
-from bot.features.claims.tools.calls import resolve_claim_token
-from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
-from bot.features.claims.tools.discovery import build_placement, find_origin_item
-from bot.features.runs.arguments import List, ListSiblings
-from bot.features.runs.pin_arguments import ListPrivateDependencies
-from bot.features.runs.service.agent_callers import build_agent_caller
-from bot.features.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token
-from bot.features.runs.service.known_runners import KnownRunners
-from bot.features.runs.service.listing import build_listing
-from bot.features.runs.service.siblings import list_private_dependencies, list_siblings
-from bot.frozen import replace
+from bot.app.operations import OPERATIONS
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Permission, Relation
+from bot.features.agents.runs.service.agent_callers import build_agent_caller
+from bot.features.agents.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token
+from bot.features.agents.runs.service.known_runners import KnownRunners
+from bot.features.agents.runs.service.listing import build_listing
+from bot.features.agents.runs.service.siblings import list_private_dependencies, list_siblings
+from bot.features.agents.tools import context
+from bot.features.agents.tools.calls import resolve_claim_token
+from bot.features.agents.tools.disclosure import find_reason_not_to_post_note
+from bot.features.agents.tools.discovery import build_placement, find_origin_item
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.operations import OPERATIONS
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent, AgentRules
+from bot.runner_api.agent_tools import Ask, Context, Discovered
+from bot.runner_api.pins import ListPrivateDependencies
+from bot.runner_api.runs import List, ListSiblings
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import IssueId, Permission, Relation
 from bot.webhooks.request_body import BodyRefused
 from tests.api.caller_harness import AGENT_GRANT, AccessHarness, build_agent_rows
-from tests.features.runs.booking_harness import build_attempt, build_run_row
+from tests.features.agents.runs.booking_harness import build_attempt, build_run_row
 from tests.state.harness import (
     ANNA,
     API,

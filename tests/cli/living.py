@@ -6,7 +6,9 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from bot.app import ReplicaTimeouts
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import DAY, RepoName
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings, read_settings
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK, JOBS
@@ -14,9 +16,7 @@ from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.replica_lifecycle import Running, run_replica
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
 
 LONG_TIMEOUTS = ReplicaTimeouts(client_timeout=CLIENT_TIMEOUT, hook=HOOK, jobs=JOBS)

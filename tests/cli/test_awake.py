@@ -3,8 +3,8 @@
 import pytest
 import wakepy
 
+from bot.basics.errors import Misconfigured
 from bot.cli.client import awake
-from bot.errors import Misconfigured
 from tests.end_to_end.process import wait_until
 
 

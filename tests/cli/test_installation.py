@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Outage
 from bot.cli.client import remote
 from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.main import main
 from bot.cli.terminal import Terminal
 from bot.config.installation import add_installation_to_environment, find_installation, remember_installation
-from bot.errors import Outage
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder

@@ -8,12 +8,12 @@ import click
 import pytest
 
 from bot import __version__
+from bot.basics.vocabulary import UserId
 from bot.cli import main
 from bot.cli.client.ledger import LedgerView
 from bot.log.memory import MemoryHistory
 from bot.record.observed import AppIdentitySeen
 from bot.state.model import State
-from bot.vocabulary import UserId
 from tests.cli.conftest import Ecos
 from tests.cli.harness import corrupt_ledger_with_sql
 

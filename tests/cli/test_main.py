@@ -10,13 +10,13 @@ import click
 import pytest
 
 from bot import __version__
+from bot.basics.errors import BrokenInvariant
 from bot.cli import main as terminal
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command_spec import CommandPlace
-from bot.errors import BrokenInvariant
-from bot.features.mute import commands as mute_commands
+from bot.features.upkeep.mute import commands as mute_commands
 from tests.cli.conftest import Ecos
 from tests.lab.sandbox.client import private_key
 

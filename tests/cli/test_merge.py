@@ -6,19 +6,19 @@ from dataclasses import replace
 
 import pytest
 
+from bot.app.lifecycle import run_replica
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import HOUR, IssueId
 from bot.cli.main import main
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
-from bot.errors import Misconfigured
-from bot.features.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
-from bot.replica_lifecycle import run_replica
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.clock import wall_clock
-from bot.vocabulary import HOUR, IssueId
 from tests.cli.living import STORY, WAZAA, build_bot_environment
-from tests.features.merging.pins_harness import make_trial, store_trial
+from tests.features.pulls.merging.pins_harness import make_trial, store_trial
 from tests.replica.harness import build_seeded_store
 
 

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from bot.basics.errors import Outage
 from bot.cli.plans import draft_progress, drafting
-from bot.errors import Outage
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 

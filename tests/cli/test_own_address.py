@@ -3,10 +3,10 @@
 import pytest
 
 from bot.api.rpc.caller import BotAddress
+from bot.basics.errors import Misconfigured
 from bot.cli.client.remote import resolve_address
 from bot.cli.init.files import save_settings
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_operator_token_path
-from bot.errors import Misconfigured
 
 URL = "https://ecos.example.org"
 

@@ -7,6 +7,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from bot.basics.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.status import _render_overview
 from bot.log.memory import MemoryHistory
@@ -17,7 +18,6 @@ from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, DeliveryMissed
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import build_overview
-from bot.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from tests.cli.conftest import Ecos
 from tests.cli.harness import corrupt_ledger_with_sql
 from tests.state.logs import START, LogBuilder

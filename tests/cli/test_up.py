@@ -4,6 +4,7 @@ import subprocess
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.up import browser
 from bot.cli.up.data_folder import choose_data_folder
 from bot.cli.up.first_run import prepare_reviewer
@@ -13,11 +14,10 @@ from bot.cli.up.preparation import choose_planner_setting
 from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import load_profile
-from tests.features.awareness.needs_harness import view
-from tests.features.runs.run_harness import NUMBER, WAZAA, start_polling
+from tests.features.agents.runs.run_harness import NUMBER, WAZAA, start_polling
+from tests.features.oversight.awareness.needs_harness import view
 
 KEY = "the_key_itself"
 ENVIRONMENT = {"GATEWAY": KEY, "GH_TOKEN": "of-github", "ALIAS": "ghp_" + "0" * 36}

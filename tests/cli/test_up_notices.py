@@ -3,12 +3,12 @@
 import pytest
 
 from bot.cli.up.needs import NeedsTracker
-from bot.features.merging.arguments import RequestMerge
+from bot.features.pulls.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from tests.features.awareness.needs_harness import view
-from tests.features.merging.desk import FIRST, MergeHarness
-from tests.features.merging.merging_harness import start_waiting
-from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.features.oversight.awareness.needs_harness import view
+from tests.features.pulls.merging.desk import FIRST, MergeHarness
+from tests.features.pulls.merging.merging_harness import start_waiting
 
 pytestmark = pytest.mark.slow
 

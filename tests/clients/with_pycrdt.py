@@ -11,7 +11,7 @@ from pycrdt import Doc, Map, Text, create_sync_message, create_update_message, h
 from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed, InvalidHandshake
 
-from bot.features.sessions.yjs.binary import BinaryReader, pack_values
+from bot.features.agents.sessions.yjs.binary import BinaryReader, pack_values
 from bot.system.clock import wall_clock
 
 

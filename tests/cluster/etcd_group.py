@@ -7,6 +7,7 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import replace
 from itertools import count
 
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.etcd.election import EtcdTimeouts
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.cluster.etcd.founding import upload_log
@@ -18,7 +19,6 @@ from bot.log.memory import MemoryHistory
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.record.text import Text
-from bot.vocabulary import Instant, ReplicaId
 
 LONG_TIMEOUTS = EtcdTimeouts(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
 

@@ -17,13 +17,13 @@ from time import monotonic_ns, time_ns
 
 import structlog
 
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.config.group import EtcdAddress
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown
 from bot.log.ledger import Ledger
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
-from bot.vocabulary import Instant, ReplicaId
 
 
 def print_event(*fields: object) -> None:

@@ -6,9 +6,9 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from bot.api.server import open_listening_socket
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.cluster.mesh.mesh import Mesh
-from bot.vocabulary import ReplicaId
 
 
 class Meshes:

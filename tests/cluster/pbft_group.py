@@ -9,7 +9,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import cast
 
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings, RequestCheck
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.cluster.pbft.runner import approve_everything
@@ -19,7 +20,6 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.log.ledger import Ledger
 from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
-from bot.vocabulary import Instant, ReplicaId
 
 NEVER = 10**9
 PACE_WITHOUT_TIMEOUTS = PbftRunnerSettings(tick=0.005, timeout=NEVER, options=Options(timeout=NEVER, checkpoint=4))

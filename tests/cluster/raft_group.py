@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import cast
 
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
 from bot.cluster.raft.journal import to_node_id, to_replica_id
@@ -14,7 +15,6 @@ from bot.log.history import History
 from bot.log.memory import MemoryHistory
 from bot.log.port import ReplicaRole
 from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
-from bot.vocabulary import Index, Instant, ReplicaId
 
 DEDUPLICATED_KINDS = ("received",)
 NEVER = 10**9

@@ -11,6 +11,8 @@ from typing import Any
 
 import pytest
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, Instant, ReplicaId, RepoId
 from bot.cluster.etcd import sweeper
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import EtcdElection
@@ -29,7 +31,6 @@ from bot.cluster.etcd.layout import (
 )
 from bot.cluster.etcd.mirror import BATCHES_PER_READ
 from bot.cluster.etcd.sweeper import TextSweeper
-from bot.errors import Misconfigured
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.history import Change, Vote
 from bot.log.ledger import Ledger
@@ -39,7 +40,6 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import TextsErased
 from bot.record.text import Place, Text, make_salted_text
-from bot.vocabulary import Index, Instant, ReplicaId, RepoId
 from tests.cluster.etcd_group import (
     LONG_TIMEOUTS,
     EtcdGroup,

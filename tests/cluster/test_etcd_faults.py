@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Index
 from bot.cluster.etcd.founding import upload_log
 from bot.config.group import EtcdAddress
 from bot.consensus.quorum import NodeId
@@ -24,7 +25,6 @@ from bot.log.ledger import Ledger
 from bot.log.port import TERM_STARTED
 from bot.record.entry import Entry
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index
 from tests.cluster.etcd_group import make_memory_history, open_etcd_group
 from tests.cluster.etcd_servers import EtcdCluster
 

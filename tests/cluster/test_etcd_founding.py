@@ -4,10 +4,10 @@ from contextlib import closing
 
 import pytest
 
+from bot.basics.vocabulary import Index
 from bot.cluster.etcd.founding import _split_log_into_batches
 from bot.log.history import Change
 from bot.log.ledger import Ledger
-from bot.vocabulary import Index
 from tests.log.harness import make_slots
 
 pytestmark = pytest.mark.slow

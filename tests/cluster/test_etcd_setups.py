@@ -16,12 +16,12 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cluster.etcd import founding
 from bot.cluster.etcd.founding import check_cluster
 from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.mesh import certificates
 from bot.config.group import EtcdAddress
-from bot.errors import Misconfigured, Outage
 from bot.log.errors import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import make_salted_text
 from bot.system.tasks import cancel_and_wait

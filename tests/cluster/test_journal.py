@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index, Term
 from bot.cluster.frame import encode_proposal
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
@@ -11,7 +12,6 @@ from bot.consensus.raft.ready import PersistRequest
 from bot.log.history import ENTRIES_PER_PAGE, LogSlot
 from bot.log.memory import MemoryHistory
 from bot.record.entry import Proposal
-from bot.vocabulary import Index, Term
 
 pytestmark = pytest.mark.slow
 

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 import uvloop
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh import mesh as module
 from bot.cluster.mesh.certificates import CertificateAuthority
 from bot.cluster.mesh.connection import FRAME_HEADER, MAX_SEND_QUEUE_BYTES, FrameKind
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity
-from bot.vocabulary import ReplicaId
 from tests.cluster.meshes import Meshes, open_meshes, until
 
 pytestmark = pytest.mark.slow

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import RepoId
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
 from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown, Refused
@@ -17,7 +18,6 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import TextsErased
 from bot.record.text import Place, make_salted_text
-from bot.vocabulary import RepoId
 from tests.cluster.meshes import until
 from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS, open_pbft_group
 

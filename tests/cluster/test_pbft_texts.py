@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import RepoId
 from bot.consensus.quorum import NodeId
 from bot.log.errors import Disputed
 from bot.record.entry import Proposal
 from bot.record.text import Place, Text, make_salted_text
-from bot.vocabulary import RepoId
 from tests.cluster.pbft_group import open_pbft_group
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

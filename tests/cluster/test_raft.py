@@ -9,19 +9,19 @@ from pathlib import Path
 import pytest
 from msgspec import msgpack
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, ReplicaId, Term
 from bot.cluster.raft import wire
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.settings import DEFAULT_RAFT_OPTIONS, MIB, MemberBootstrap
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position
 from bot.consensus.raft.messages import AppendEntries, Forward, Heartbeat
-from bot.errors import Misconfigured
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.ledger import Ledger
 from bot.log.port import Fence
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index, ReplicaId, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import NEVER, RaftTestGroup
 

@@ -6,18 +6,18 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import to_replica_id
 from bot.cluster.raft.settings import DEFAULT_RAFT_OPTIONS, MIB, MemberBootstrap
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from bot.log.history import ENTRIES_PER_PAGE, Change, History, LogSlot, Vote
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.log.port import TERM_STARTED, Electorate
 from bot.record.entry import Proposal
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index, Instant, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import DEDUPLICATED_KINDS, RaftTestGroup
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command_spec import CommandPlace, CommandSpec
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
 
 _HEAD = """\

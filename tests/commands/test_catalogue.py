@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.catalogue import (
     find_command_spec,
@@ -21,10 +22,9 @@ from bot.commands.catalogue import (
 from bot.commands.command import Help
 from bot.commands.command_spec import CommandSpec
 from bot.commands.parser import parse_commands, parse_terminal_command
-from bot.features.drafts.commands import Docs
-from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
+from bot.features.plans.drafts.commands import Docs
+from bot.features.plans.drafts.handlers import AUTO_UPDATE_PERMISSION
 from bot.text.relations import build_grammar_settings, strip_accents
-from bot.vocabulary import Permission
 from tests.commands.commands_page import render_commands_page
 
 PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"

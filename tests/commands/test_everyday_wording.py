@@ -5,20 +5,20 @@ import unicodedata
 import click
 import pytest
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import TextId
 from bot.cli.main import ecos
 from bot.commands.catalogue import list_command_specs, map_spellings_to_names
 from bot.commands.command import CommandMistake
 from bot.commands.french_names import FRENCH_NAMES
 from bot.commands.parser import ParsedLine, parse_commands
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
-from bot.frozen import replace
 from bot.orchestrator.inputs.quoted_input import build_mistake_message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.record.message import MistakeKind
 from bot.state.model import State
 from bot.text.relations import build_grammar_settings, strip_accents
-from bot.vocabulary import TextId
 
 GRAMMAR = build_grammar_settings()
 

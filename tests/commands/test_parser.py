@@ -2,14 +2,14 @@
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.commands.command import CommandMistake, Help, StatusCommand, Why
 from bot.commands.parser import MAX_COMMAND_LINE_LENGTH, MAX_COMMANDS_PER_TEXT, parse_commands, parse_terminal_command
-from bot.features.links.commands import Link
+from bot.features.plans.links.commands import Link
 from bot.record.message import MistakeKind
 from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.mentions import ItemMention
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import Relation
 
 GRAMMAR = build_grammar_settings(aliases=("FLUENCE",), slug="shepherd")
 

@@ -6,11 +6,11 @@ import jsonschema_rs
 import pytest
 import yaml
 
+from bot.basics.vocabulary import RepoName
 from bot.config.document import ConfigMistakes, parse_document
 from bot.config.policy import find_policy_warnings, parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import Agent, FileKind
-from bot.vocabulary import RepoName
 from tests.config.harness import load_json_schema
 
 GOOD = """\

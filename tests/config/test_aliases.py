@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.group import read_group_file
 from bot.config.pbft import read_member_file
 from bot.config.policy import read_policy
-from bot.errors import Misconfigured
 from bot.lab.sandbox.stories.story import load_story, parse_story
 from tests.cli.living import STORY
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.crews import find_crew_python, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import UNBOUNDED, CrewSettings, TokenPrice
-from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
 
 

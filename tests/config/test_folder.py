@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_operator_token_path, make_data_folder, renew_operator_token
-from bot.errors import Misconfigured
 
 
 def test_uncreatable_data_folder_error_explains_the_fix() -> None:

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.checkup.machine import check_settings
 from bot.cli.main import main
 from bot.config.normalization import normalize_environment, parse_webhook_secrets
 from bot.config.settings import find_misspelt_variables, read_settings
-from bot.errors import Misconfigured
 from tests.webhooks.deliveries import build_comment_created_body
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}

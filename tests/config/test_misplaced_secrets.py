@@ -4,10 +4,10 @@ import os
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.settings import read_settings
 from bot.config.variables import VARIABLES
 from bot.crews.settings import ModelSettings
-from bot.errors import Misconfigured
 from tests.cli.conftest import Ecos
 from tests.cli.conftest import ecos as ecos
 from tests.cli.conftest import folder as folder

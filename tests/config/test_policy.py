@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import CheckLevel, IssueRef, RepoName
 from bot.config.policy import read_policy
-from bot.errors import Misconfigured
-from bot.vocabulary import CheckLevel, IssueRef, RepoName
 
 WHOLE = """
 owners: [gerivdb]

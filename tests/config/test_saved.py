@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_settings_path
 from bot.config.settings import find_misspelt_variables
 from bot.config.settings_file import (
@@ -16,7 +17,6 @@ from bot.config.settings_file import (
     render_updated_settings_file,
 )
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
-from bot.errors import Misconfigured
 from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
 
 ODD = {"ECOS_APP_ID": "7", "ECOS_ECOSYSTEM": '/a b/it\'s $HOME/`x`/"y".yml', "EMPTY": ""}

@@ -18,9 +18,9 @@ from cryptography.hazmat.primitives.serialization import (
     PublicFormat,
 )
 
+from bot.basics.errors import Misconfigured
 from bot.config.normalization import normalize_environment
 from bot.config.settings import read_settings
-from bot.errors import Misconfigured
 from bot.github.app_auth import load_private_key
 from tests.config.variants import EQUIVALENT_ENCODINGS, TextEncoder
 from tests.lab.sandbox.client import private_key

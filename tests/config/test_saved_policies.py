@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.checkup.policy import check_policy
 from bot.cli.main import main
 from bot.config.policy import find_policy_warnings, read_policy, refuse_emptied_policy
-from bot.errors import Misconfigured
 from bot.state.model import State
 from tests.cli.living import build_bot_environment
 from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.config.document import parse_document
 from bot.config.policy import compute_policy_hash, find_policy_warnings, parse_policy
-from bot.errors import Misconfigured
 from bot.record.policy import Policy, RepositoryCandidate, is_selected
-from bot.vocabulary import RepoName
 
 REPOSITORIES = (
     RepositoryCandidate(RepoName("acme", "API-core"), topics=("backend",)),

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.settings import read_settings
-from bot.errors import Misconfigured
 from bot.text.relations import build_grammar_settings
 from tests.text.statements import find_links
 

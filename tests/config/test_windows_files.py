@@ -6,11 +6,11 @@ import os
 import pytest
 import yaml
 
+from bot.basics.errors import Misconfigured
 from bot.config.document import parse_document, read_document
 from bot.config.plain_text import NotTextError, decode_leniently, decode_text
 from bot.config.settings_file import read_settings_file
 from bot.config.values import read_key_file
-from bot.errors import Misconfigured
 from bot.runner.agents.profiles import load_profiles
 from bot.system.private_files import write_private_file
 from bot.system.small_files import MAX_SMALL_FILE_BYTES

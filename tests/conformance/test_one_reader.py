@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DeliveryId, TextId, Visibility
 from bot.github import listing, reader
 from bot.github.objects import GHOST, NOBODY
 from bot.github.port import GitHubAnswer
 from bot.record.inbound import CommentWritten, ItemWritten
 from bot.record.snapshots import Actor
-from bot.vocabulary import DeliveryId, TextId, Visibility
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import ISSUE, REPOSITORY
 

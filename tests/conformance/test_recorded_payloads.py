@@ -17,10 +17,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import DeliveryId, Index, Instant, Term, Visibility
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Received
-from bot.vocabulary import DeliveryId, Index, Instant, Term, Visibility
 from bot.webhooks.translate import EVENTS, Malformed, Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import build_signed_headers
 from tests.webhooks.endpoints import EndpointHarness

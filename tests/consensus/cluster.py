@@ -6,6 +6,7 @@ Nothing happens unless the test calls a method, and messages to or from an isola
 from collections.abc import Iterable, Sequence
 from itertools import count
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, Position, RaftSnapshot
 from bot.consensus.raft.membership import Configuration, MembershipChange
@@ -14,7 +15,6 @@ from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest, ProposalsDropped, ReadReady
 from bot.consensus.raft.roles import RaftRole
-from bot.vocabulary import Index, Term
 from tests.consensus.memory_storage import MemoryStorage
 
 INITIAL_POSITION = Position(Index(1), Term(1))

@@ -1,10 +1,10 @@
 """In-memory Raft storage for tests and benchmarks that need no disk."""
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import Entry, HardState, Position, RaftSnapshot
 from bot.consensus.raft.ready import PersistRequest
 from bot.consensus.raft.storage import limit_entries_by_size
-from bot.errors import BrokenInvariant
-from bot.vocabulary import Index, Term
 
 
 class MemoryStorage:

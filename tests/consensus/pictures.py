@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Mapping
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.progress import FollowerProgress
-from bot.vocabulary import Index
 
 
 def render_quorum_chart(voters: Collection[NodeId], acked: Mapping[NodeId, Index]) -> str:

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import BrokenInvariant
 from bot.consensus.raft.roles import ROLE_TRANSITIONS, RaftRole, RoleChangeReason, get_next_role
-from bot.errors import BrokenInvariant
 from tests.consensus.roles_diagram import render_roles_diagram
 
 pytestmark = pytest.mark.slow

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse
 from bot.consensus.raft.roles import RaftRole
-from bot.vocabulary import Index, Term
 from tests.consensus.cluster import Cluster, make_configuration, make_proposal
 
 pytestmark = pytest.mark.slow

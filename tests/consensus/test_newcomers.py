@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
-from bot.vocabulary import Index
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 pytestmark = pytest.mark.slow

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import Entry, Position, ProposerSession, RaftSnapshot
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.messages import AppendEntries, InstallSnapshot
 from bot.consensus.raft.node import RaftNode
-from bot.vocabulary import Index, Term
 from tests.consensus.cluster import INITIAL_POSITION, make_configuration, make_node_ids, make_proposal, make_storage
 
 pytestmark = pytest.mark.slow

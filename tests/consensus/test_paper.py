@@ -6,6 +6,8 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Entry, HardState, Opening, Position
 from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
@@ -23,8 +25,6 @@ from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest
 from bot.consensus.raft.roles import RaftRole
-from bot.errors import BrokenInvariant
-from bot.vocabulary import Index, Term
 from tests.consensus.cluster import INITIAL_POSITION, Cluster, make_configuration, make_proposal, make_storage
 from tests.consensus.memory_storage import MemoryStorage
 

@@ -4,11 +4,11 @@ Byzantine replicas have.
 
 import pytest
 
+from bot.basics.frozen import replace
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from bot.lab.simulation.pbft.forgery import HashKeys
 from tests.consensus.pbft_nodes import SIZE, PbftNodes, make_hash_committee, unwrap_statement
 

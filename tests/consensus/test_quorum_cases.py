@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import INFINITE_INDEX, JointMajority, MajorityQuorum, NodeId, VoteResult
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.progress import FollowerProgress, InflightLimit, reconcile_progress
-from bot.errors import UserMistake
-from bot.vocabulary import Index
 from tests.consensus.datadriven import Case, find_case_folder, read_cases
 from tests.consensus.harness import parse_membership_changes
 from tests.consensus.pictures import render_progress, render_quorum_chart

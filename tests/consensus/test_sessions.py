@@ -4,11 +4,11 @@ dissertation, §6.3).
 
 import pytest
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, ProposerSession
 from bot.consensus.raft.sessions import SessionTable, StaleCommand
-from bot.errors import BrokenInvariant
-from bot.vocabulary import Index, Term
 
 pytestmark = pytest.mark.slow
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Position, RaftSnapshot
 from bot.consensus.raft.membership import Change, Configuration, JointTransition, MembershipChange
@@ -22,7 +23,6 @@ from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import InflightLimit
 from bot.consensus.raft.ready import RaftReady
 from bot.consensus.raft.roles import RaftRole
-from bot.vocabulary import Index, Term
 from tests.consensus.datadriven import Case
 from tests.consensus.harness import parse_membership_changes
 from tests.consensus.memory_storage import MemoryStorage

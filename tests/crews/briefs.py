@@ -2,10 +2,10 @@
 
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.port import Step
 from bot.record.draft import DraftPurpose, ModelUsage
-from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 WORDS = (
     *("the", "parser", "broker", "replica", "Fluence", "le", "tableau", "échelle", "2026-01-02"),

@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 import uvloop
 
+from bot.basics.vocabulary import DAY, Duration
 from bot.config.crews import find_crew_python
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
-from bot.vocabulary import DAY, Duration
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import make_crew_job
 

@@ -10,6 +10,7 @@ from typing import Any
 
 import yaml
 
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
 from bot.text.entries import OutlineEntry
@@ -17,7 +18,6 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.outline import read_outline_entries
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from tests.data_folders import OWN_DATA
 
 REPOSITORIES_WITHOUT_WORK = ("SECRET", "CACHE")

@@ -1,8 +1,8 @@
 """A small sample plan with several kinds of findings, about which tests write true and false sentences."""
 
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 
 def make_task_fact(nth: int, words: str, ticked: bool | None, *refers: int, under: int = 1) -> TheoryFact:

@@ -3,11 +3,11 @@
 The plan names the work of T1 itself, the title of W2 resembles T2, and W3 is unrelated.
 """
 
+from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED
 from bot.record.draft import DraftPurpose, ModelUsage
-from bot.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 T1, T2, T3 = FactId("T1"), FactId("T2"), FactId("T3")
 W1, W2, W3 = FactId("W1"), FactId("W2"), FactId("W3")

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.lifecycle import Running
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.record.draft import ModelUsage
-from bot.replica_lifecycle import Running
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle

@@ -115,7 +115,7 @@ def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
     """The check runs in an interpreter where CrewAI is installed beside all dependencies of the bot."""
     code = (
         "import importlib.util, sys\n"
-        "import bot.app, bot.cli.main, bot.crews.shell\n"
+        "import bot.app.wiring, bot.cli.main, bot.crews.shell\n"
         "print(importlib.util.find_spec('crewai') is not None, 'crewai' in sys.modules)"
     )
 

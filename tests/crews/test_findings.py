@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.findings import PlanItemVerdict, compute_findings
-from bot.vocabulary import FactId, ItemState
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")

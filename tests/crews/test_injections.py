@@ -5,19 +5,19 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import FactId, Language
 from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.findings import PlanItemVerdict, compute_findings
 from bot.crews.port import Finished
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
-from bot.features.drafts.writers.plan_comparison import render_comparison_section
+from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftAuthorKind
 from bot.text.bot_address import is_hidden_character
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import find_line_mentions
 from bot.text.plain import sanitize_quotation
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTIVE_MARKUP_PATTERN, INJECTIONS
 from tests.crews.plan import BRIEF
 from tests.crews.word_model import parse_data_block

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import FactId, ItemState, Language
 from bot.crews.brief import PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.findings import Found, PlanItemVerdict, compute_findings, counts_as_work
-from bot.features.drafts.texts import TEXTS
+from bot.features.plans.drafts.texts import TEXTS
 from bot.record.draft import DraftAuthorKind
-from bot.vocabulary import FactId, ItemState, Language
 from tests.crews.gold import (
     BUNDLED_PLAN_FILES,
     LABELLED_PLAN_FILES,
@@ -23,7 +23,7 @@ from tests.crews.gold import (
     load_labelled_plan,
 )
 from tests.crews.judge import score_word_matching
-from tests.features.drafts.sections import render_finding_sentences
+from tests.features.plans.drafts.sections import render_finding_sentences
 
 GOLD = [load_labelled_plan(file) for file in LABELLED_PLAN_FILES]
 PLANS = pytest.mark.parametrize("gold", GOLD, ids=lambda gold: gold.name)

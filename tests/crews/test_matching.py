@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
+from bot.basics.vocabulary import ItemState
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.matching import match_by_similar_words
-from bot.vocabulary import ItemState
 from tests.crews.briefs import briefs
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 

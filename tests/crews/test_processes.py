@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.crews.matching import match_by_similar_words
 from bot.crews.pipe import SupervisorConnection
 from bot.crews.port import Finished, Step
@@ -19,7 +20,6 @@ from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
-from bot.vocabulary import Duration
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply, answer_with_word_model, identify_agent

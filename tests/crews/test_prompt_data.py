@@ -7,12 +7,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
 from bot.crews.strict_json import MalformedJson
 from bot.text.bot_address import is_hidden_character
 from bot.text.plain import to_plain_line
-from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs
 from tests.crews.plan import BRIEF
 from tests.crews.word_model import parse_data_block

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.crews.brief import PlanWorkPair
 from bot.crews.findings import compute_findings
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.features.drafts.writers.plan_comparison import render_comparison_section
+from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
-from bot.vocabulary import Duration
 from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.injections import INJECTIONS

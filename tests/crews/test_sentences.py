@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.answers import Matching, Part, normalize_answer
 from bot.crews.brief import UNSAID, Explanation, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.chunking import divide_brief, merge_answers
@@ -14,7 +15,6 @@ from bot.crews.sentences import check_crew_result, check_sentences
 from bot.crews.step_order import build_crew_result, has_steps_left, validate_next_step
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftAuthorKind, DraftPurpose
-from bot.vocabulary import FactId, ItemState
 from tests.crews.answering import make_review_answer
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 

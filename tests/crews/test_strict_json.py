@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import DraftId, FactId, ItemState
 from bot.crews.answers import Match, Matching
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.port import Job, Step
@@ -20,8 +21,7 @@ from bot.crews.strict_json import (
     serialize_step,
 )
 from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_order, encode_run_message
-from bot.features.drafts.stamps import MAX_WORK_ITEMS
-from bot.vocabulary import DraftId, FactId, ItemState
+from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS
 from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, make_work_fact
 

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import DAY
 from bot.crews.model_client import ModelClient, ModelQuestion, Unanswered
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
@@ -16,7 +17,6 @@ from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
 from bot.state.model import State
-from bot.vocabulary import DAY
 from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job

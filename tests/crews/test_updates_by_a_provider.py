@@ -6,7 +6,7 @@ from bot.crews.port import Finished, Job, Step
 from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider
 from tests.crews.provider_harness import reply_by_agent
-from tests.features.drafts.updates_harness import (
+from tests.features.plans.drafts.updates_harness import (
     approve_and_read_section,
     close,
     open_part_issue,

@@ -28,8 +28,8 @@ import yaml
 from bot.cli.client.ledger import open_ledger_view
 from bot.crews.brief import Brief, PlanLineKind
 from bot.crews.strict_json import parse_brief
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.writers.comparison import load_comparison
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.writers.comparison import load_comparison
 from bot.text.markdown.reader import parse_markdown
 from bot.text.passages import _iter_blocks
 

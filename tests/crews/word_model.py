@@ -8,6 +8,7 @@ import re
 from collections.abc import Sequence
 from typing import Any, cast
 
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.answers import Match, Matching, PairReview, Part, Review, parse_matched_pairs, serialize_answer
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.matching import match_by_similar_words
@@ -16,7 +17,6 @@ from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftPurpose
 from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
-from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 _PLACEHOLDER_ITEM = IssueId(RepoId(0), 0)
 """Stands in for every item id. Prompts do not say which item a fact is about, and no answer depends on that."""

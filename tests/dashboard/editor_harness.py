@@ -8,14 +8,14 @@ import httpx
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import LeftOut, Proposal, Verdict
 from bot.dashboard.web import Dashboard
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.sessions.yjs.store import EditStore
-from bot.features.split.facts import SPLITS
+from bot.features.agents.sessions.yjs.store import EditStore
+from bot.features.agents.split.facts import SPLITS
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftAuthorKind
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.claims.harness import AgentHarness
-from tests.features.polling.harness import PollingHarness
-from tests.features.split.split_harness import FIRST, HERE, PLAN, SplitHarness
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.split.split_harness import FIRST, HERE, PLAN, SplitHarness
+from tests.features.upkeep.polling.harness import PollingHarness
 from tests.replica.virtual import SimulationSettings
 
 

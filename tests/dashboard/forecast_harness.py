@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import DAY, Instant, IssueId, ItemState, Relation
 from bot.dashboard.forecast import Forecast, forecast_completion
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
-from bot.vocabulary import DAY, Instant, IssueId, ItemState, Relation
-from tests.features.rollup.harness import PLAN, RollUpScene
+from tests.features.plans.rollup.harness import PLAN, RollUpScene
 
 TODAY = 20_000
 """2024-10-04."""

@@ -2,8 +2,6 @@
 
 from dataclasses import dataclass, field, replace
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.pin_arguments import PassedTests
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import (
@@ -16,12 +14,14 @@ from bot.record.proof import (
     ReviewFinding,
     SuiteCounts,
 )
+from bot.runner_api import runs
+from bot.runner_api.pins import PassedTests
 from bot.text.criteria import list_criteria
-from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
-from tests.features.runs.joint_harness import API, WEB, get_short_item_name
-from tests.features.runs.plan_review_harness import PlanHarness
-from tests.features.runs.review_harness import begin_review, report_review
-from tests.features.runs.run_harness import PROFILE
+from tests.features.agents.runs.joint_harness import API, WEB, get_short_item_name
+from tests.features.agents.runs.plan_review_harness import PlanHarness
+from tests.features.agents.runs.review_harness import begin_review, report_review
+from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.replica.harness import parse_issue_name
 
 SOUND = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED, after=SuiteCounts(41))

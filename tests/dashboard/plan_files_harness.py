@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import ReplicaLimits
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.virtual import SimulationSettings
 
 PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une recherche\n"

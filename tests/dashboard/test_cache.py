@@ -5,17 +5,17 @@ import threading
 
 import pytest
 
+from bot.basics.vocabulary import Permission, Visibility
 from bot.dashboard import cache, cache_warming
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.pages import home
 from bot.dashboard.titles import TitleCache
 from bot.dashboard.viewers import ROLE_CACHE_DURATION
 from bot.lab.sandbox import acts
-from bot.vocabulary import Permission, Visibility
 from tests.dashboard.masters_harness import PAGE
 from tests.dashboard.visitor import SETTINGS, Visitor, get_shared_dashboard
 from tests.dashboard.web_harness import open_event_stream
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

@@ -2,20 +2,20 @@
 
 import pytest
 
+from bot.basics.vocabulary import Permission, TextId
 from bot.dashboard.markdown import render_markdown
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.state.feature_tables.joint_runs import has_active_joint_run
-from bot.vocabulary import Permission, TextId
 from bot.work.joint import map_issues_to_joint_plans
 from bot.work.status import build_work_for_readers
 from tests.dashboard.editor_harness import PolledSite, Site, build_site_with_split
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
-from tests.features.claims.harness import MINUTE
-from tests.features.plan_lines.lines_harness import Plan
-from tests.features.split.split_harness import HERE, WAZAA
+from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.split.split_harness import HERE, WAZAA
+from tests.features.plans.plan_lines.lines_harness import Plan
 
 pytestmark = pytest.mark.slow
 

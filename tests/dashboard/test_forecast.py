@@ -9,20 +9,20 @@ import pytest
 
 from benchmarks import forecast as backtest
 from benchmarks import short_plans
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import DAY, Instant, ItemKind, ItemState, Relation
 from bot.dashboard.forecast import WorkHistory, backtest_forecasts, count_weekly_progress, forecast_completion
 from bot.dashboard.pace_simulation import DaysEstimate, estimate_days_left, measure_pace
 from bot.dashboard.visible_state import filter_visible_state
-from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
 from bot.state.feature_tables.claims import MARKS, NO_MARKS
-from bot.vocabulary import DAY, Instant, ItemKind, ItemState, Relation
 from tests.dashboard.forecast_harness import TODAY, Plan
 from tests.dashboard.visitor import Visitor
-from tests.features.awareness.team import Team
-from tests.features.claims.harness import AgentHarness
-from tests.features.rollup.harness import PLAN
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.oversight.awareness.team import Team
+from tests.features.plans.rollup.harness import PLAN
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
 
 

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.dashboard import translation
 from bot.dashboard.render import get_template_environment
-from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
 FOLDER = Path(translation.__file__).parent

@@ -11,7 +11,7 @@ from bot.dashboard.graphs.layout import lay_out_graph
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.slow
 

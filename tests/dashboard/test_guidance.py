@@ -4,13 +4,13 @@ import re
 
 import pytest
 
-from bot.features.claims.tools import arguments as tools
-from bot.features.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
-from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 
 pytestmark = pytest.mark.slow
 

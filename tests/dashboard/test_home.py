@@ -6,15 +6,15 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.dashboard.home import needs
 from bot.dashboard.render import get_template_environment
-from bot.features.awareness.signal import AwarenessRuleId
-from bot.features.claims.tools import arguments as tools
+from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose
-from bot.vocabulary import Language
+from bot.runner_api import agent_tools as tools
 from tests.dashboard.visitor import Visitor, parse_form_fields
-from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.features.agents.claims.harness import AGENTS, AgentHarness
 from tests.properties.all_pages import populate_agent_runs
 from tests.replica.harness import build_test_policy, parse_issue_name
 

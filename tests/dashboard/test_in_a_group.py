@@ -7,9 +7,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import BEAT, ENROLL, NEXT, REQUEST
+from bot.features.agents.runs.operations import BEAT, ENROLL, NEXT, REQUEST
 from bot.messaging.tokens import OPERATOR_GRANT
+from bot.runner_api import runs
 from tests.cli.living import open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
 

@@ -6,21 +6,21 @@ from datetime import datetime
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Permission
 from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.dashboard_memory import DashboardMemory
 from bot.dashboard.web import Dashboard
-from bot.features.preflight.report import CommandLines
 from bot.lab.sandbox import acts
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Parked, PermanentWriteRefusal, Received
+from bot.runner_api.preflight import CommandLines
 from bot.state.fold.refusals import record_refusal
-from bot.vocabulary import CommentId, Permission
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.time_zone import in_paris as in_paris
 

@@ -8,7 +8,7 @@ from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
 
 pytestmark = pytest.mark.slow

@@ -7,7 +7,7 @@ import pytest
 from bot.dashboard.graphs import ecosystem
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.slow
 

@@ -6,13 +6,13 @@ import xml.etree.ElementTree as ET
 
 import pytest
 
+from bot.basics.vocabulary import Visibility
 from bot.dashboard import cache
 from bot.dashboard.visible_state import filter_visible_state
 from bot.lab.sandbox import acts
-from bot.vocabulary import Visibility
 from tests.dashboard.masters_harness import PAGE, PLAN, TASKS
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

@@ -5,22 +5,22 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Term
 from bot.dashboard import paging
 from bot.dashboard.pages import activity, deliveries
 from bot.dashboard.web import Dashboard
-from bot.features.claims.teams.model import AssignTasks
-from bot.features.claims.tools import arguments as tools
-from bot.features.sessions.tools import arguments as session_tools
+from bot.features.agents.sessions.tools import arguments as session_tools
+from bot.features.agents.teams.model import AssignTasks
 from bot.lab.sandbox import acts
 from bot.messaging.events.event import list_event_types
 from bot.orchestrator.why.cause_history import find_term_leader
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Parked, PermanentWriteRefusal, Received
+from bot.runner_api import agent_tools as tools
 from bot.state.fold import refusals
-from bot.vocabulary import CommentId, Term
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
 

@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 
 from benchmarks.inputs import sandbox, year_of_work
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.dashboard import past_states
 from bot.dashboard.replay import replay_plan_state
-from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
-from bot.vocabulary import IssueId
 from tests.dashboard.visitor import build_dashboard_parts
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 
 
 @pytest.mark.long

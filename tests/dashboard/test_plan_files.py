@@ -5,15 +5,15 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.plan_finder.facts import FILE_LISTS
+from bot.basics.vocabulary import HOUR, Language, RepoName
+from bot.features.upkeep.plan_finder.facts import FILE_LISTS
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.journal import Requested
 from bot.record.text import Place
-from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
-from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.runs.run_harness import start_polling
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.runs.run_harness import start_polling
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import DAY, Instant, Relation
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.page import PageData, Viewer
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter
@@ -17,14 +18,13 @@ from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.render import convert_to_page_data
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.vocabulary import DAY, Instant, Relation
 from tests.dashboard.forecast_harness import TODAY
 from tests.dashboard.forecast_harness import Plan as ForecastScene
 from tests.dashboard.masters_harness import PAGE, PLAN, TASKS
 from tests.dashboard.visitor import Visitor
-from tests.features.awareness.team import Team
-from tests.features.claims.harness import AgentHarness
-from tests.features.rollup.harness import PLAN as SCENE_PLAN
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.oversight.awareness.team import Team
+from tests.features.plans.rollup.harness import PLAN as SCENE_PLAN
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"

@@ -9,8 +9,8 @@ from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
 from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
-from tests.features.runs.requests_harness import STRICT
-from tests.features.runs.run_harness import RunHarness
+from tests.features.agents.runs.requests_harness import STRICT
+from tests.features.agents.runs.run_harness import RunHarness
 
 HERE = "http://127.0.0.1:8040"
 

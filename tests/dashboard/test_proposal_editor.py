@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
-from bot.features.drafts.proposal_editing import ProposalEditSubmitted
-from bot.features.split.editing import find_changed_fields, read_fields, write_fields
+from bot.features.agents.split.editing import find_changed_fields, read_fields, write_fields
+from bot.features.plans.drafts.proposal_editing import ProposalEditSubmitted
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.vocabulary import Language
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
 from tests.dashboard.visitor import Visitor, sign_in_with_key
-from tests.features.split.split_harness import FIRST, HERE, PLAN
+from tests.features.agents.split.split_harness import FIRST, HERE, PLAN
 from tests.replica.harness import build_test_policy
 
 long = pytest.mark.long

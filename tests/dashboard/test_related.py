@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.features.suggestions.verdicts import SuggestionAnswered
+from bot.basics.vocabulary import Relation, RepoName
+from bot.features.plans.suggestions.verdicts import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Received, TextsErased
-from bot.vocabulary import Relation, RepoName
 from tests.dashboard.visitor import Visitor, sign_in_with_key
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.slow
 

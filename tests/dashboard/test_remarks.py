@@ -7,23 +7,23 @@ from html import unescape
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.dashboard.review import store as notes
 from bot.dashboard.review.remarks import comments
 from bot.dashboard.web import Dashboard
-from bot.features.claims.tools.arguments import Context
-from bot.features.runs.arguments import MAX_CONTEXT_CHARS, PushedWork
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.comment import split_comment_id
+from bot.runner_api.agent_tools import Context
+from bot.runner_api.runs import MAX_CONTEXT_CHARS, PushedWork
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.repairs import REPAIRS
-from bot.vocabulary import Permission
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
-from tests.features.claims.repairs.harness import PolledShift
-from tests.features.claims.repairs.repair_harness import ISSUE, NUMBER, WAZAA
-from tests.features.runs.joint_harness import API, WEB, get_short_item_name
+from tests.features.agents.repairs.harness import PolledShift
+from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, WAZAA
+from tests.features.agents.runs.joint_harness import API, WEB, get_short_item_name
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

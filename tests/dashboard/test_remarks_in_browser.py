@@ -14,7 +14,7 @@ from tests.dashboard.browser_harness import HERE, MODULES
 from tests.dashboard.browser_harness import chromium as chromium
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import Visitor
-from tests.features.runs.joint_harness import API
+from tests.features.agents.runs.joint_harness import API
 from tests.replica.harness import parse_issue_name
 
 

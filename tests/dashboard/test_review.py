@@ -10,17 +10,17 @@ from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.review import diff_builder
 from bot.dashboard.review.diffs import MAX_LINE_LENGTH, MAX_LINES_PER_FILE, describe_file
 from bot.dashboard.web import Dashboard
-from bot.features.checks.review import describe_review
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import PREVIEW
-from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.agents.runs.operations import PREVIEW
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.oversight.review.builder import describe_review
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
+from bot.runner_api import runs
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.runs.run_harness import WAZAA, RunHarness
+from tests.features.agents.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

@@ -17,7 +17,7 @@ from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
-from tests.features.runs.run_harness import WAZAA, RunHarness
+from tests.features.agents.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
 

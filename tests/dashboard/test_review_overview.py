@@ -4,19 +4,19 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.render import get_template_environment
-from bot.features.merging.arguments import ListMerge
-from bot.features.runs import pin_arguments as pins
+from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.runner_api import pins
 from bot.state.feature_tables.merges import find_merge_request
-from bot.vocabulary import PinKind
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor
-from tests.features.merging.desk import FIRST, MergeHarness, build_store
-from tests.features.runs.joint_harness import API, WEB
-from tests.features.runs.run_harness import PROFILE
+from tests.features.agents.runs.joint_harness import API, WEB
+from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.pulls.merging.desk import FIRST, MergeHarness, build_store
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

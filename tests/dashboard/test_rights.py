@@ -8,6 +8,9 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 from starlette.requests import Request as Http
 
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR, Permission, Relation, RepoName
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard import actions
 from bot.dashboard.actions import FORM_HANDLERS
@@ -26,27 +29,24 @@ from bot.dashboard.starting.offers import may_start_agents
 from bot.dashboard.starting.preflight import describe_preflight
 from bot.dashboard.submitting import PageOutdated
 from bot.dashboard.viewers import ViewerFactory
-from bot.errors import UserMistake
-from bot.features.drafts.facts import Cited
-from bot.features.drafts.table import Draft
-from bot.features.preflight.report import CommandLines, CommandSearch
-from bot.features.runs.drops.facts import DropEffects
-from bot.features.runs.plan_review.report import PlanReviewReport
-from bot.features.runs.service.transcript_store import AttemptTranscript
-from bot.frozen import replace
+from bot.features.agents.runs.drops.facts import DropEffects
+from bot.features.agents.runs.plan_review.report import PlanReviewReport
+from bot.features.agents.runs.service.transcript_store import AttemptTranscript
+from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent
+from bot.runner_api.preflight import CommandLines, CommandSearch
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
-from bot.vocabulary import HOUR, Permission, Relation, RepoName
 from tests.api.caller_harness import AccessHarness, build_agent_rows
-from tests.features.runs.booking_harness import build_account_row, build_attempt, build_run_row
+from tests.features.agents.runs.booking_harness import build_account_row, build_attempt, build_run_row
 from tests.state.harness import (
     ANNA,
     API,

@@ -5,22 +5,22 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Permission, TextId
 from bot.config.dashboard import AnonymousAccess, DashboardSettings, derive_dashboard_key, format_dashboard_addresses
 from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.web import Dashboard
-from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.tools import arguments as tools
-from bot.features.runs import arguments as runs
+from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.policy import Agent
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
 from bot.state.feature_tables.holds import find_open_question
-from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts, parse_form_fields, sign_in_with_key
-from tests.features.claims.harness import AgentHarness
-from tests.features.runs.review_harness import begin_review, report_review
-from tests.features.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.runs.review_harness import begin_review, report_review
+from tests.features.agents.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
 
 long = pytest.mark.long

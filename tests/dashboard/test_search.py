@@ -7,10 +7,10 @@ import pytest
 
 from bot.dashboard.filters import STATUS_CHOICES, ItemFilters
 from bot.dashboard.pages import search
-from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.runner_api import agent_tools as tools
 from tests.dashboard.visitor import Visitor, get_shared_dashboard
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
 
 TITLE = "Réécrire le cœur (v31)"
 

@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.runs.operations import PREVIEW
+from bot.features.agents.runs.operations import PREVIEW
 from bot.github.own.seal import append_seal
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
-from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.runs.faults_harness import report_base
-from tests.features.runs.requests_harness import STRICT
-from tests.features.runs.run_harness import RunHarness, start_polling
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.runs.faults_harness import report_base
+from tests.features.agents.runs.requests_harness import STRICT
+from tests.features.agents.runs.run_harness import RunHarness, start_polling
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

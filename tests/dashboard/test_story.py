@@ -2,14 +2,14 @@
 
 import pytest
 
-from bot.features.claims.repairs.facts import ConflictSeen
-from bot.features.runs import arguments as runs
+from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, CriterionAnswer, CriterionStatus, ModelReview
+from bot.runner_api import runs
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import Visitor
-from tests.features.runs.run_harness import WAZAA
+from tests.features.agents.runs.run_harness import WAZAA
 
 pytestmark = pytest.mark.slow
 

@@ -6,19 +6,19 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
+from bot.basics.vocabulary import DAY, Permission, Visibility
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.runs.transcript import PAGE_BYTES
 from bot.dashboard.web import Dashboard
-from bot.features.runs import arguments as runs
-from bot.features.runs.service.reports import ReportStore
-from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
+from bot.features.agents.runs.service.reports import ReportStore
+from bot.features.agents.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof
+from bot.runner_api import runs
 from bot.system.files import remove_tree
-from bot.vocabulary import DAY, Permission, Visibility
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, sign_in_with_key
-from tests.features.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 
 pytestmark = pytest.mark.slow
 

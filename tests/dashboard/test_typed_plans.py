@@ -6,17 +6,17 @@ from html import escape
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE as ROUTE
 from bot.dashboard.web import Dashboard
-from bot.features.claims.barriers import find_runner_barrier
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.agents.claims.barriers import find_runner_barrier
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
-from bot.vocabulary import Language
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
-from tests.features.awareness.needs_harness import view
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.oversight.awareness.needs_harness import view
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow

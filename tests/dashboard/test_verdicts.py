@@ -10,12 +10,10 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
-from bot.features.awareness.needs import describe_entry
-from bot.features.checks.review import describe_review
-from bot.features.merging.arguments import ListMerge
-from bot.features.runs import arguments as runs
-from bot.features.runs.pin_arguments import PassedTests
-from bot.features.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.review.builder import describe_review
+from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
@@ -29,13 +27,15 @@ from bot.record.proof import (
     ReviewFinding,
 )
 from bot.runner.publishing.description import Report, add_issue_section, render_section_marker, update_verdicts
+from bot.runner_api import runs
+from bot.runner_api.pins import PassedTests
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
-from tests.features.awareness.needs_harness import read_needs, view
-from tests.features.merging.desk import MERGE_ENABLED_POLICY, build_store
-from tests.features.runs.joint_harness import API
-from tests.features.runs.plan_review_harness import PlanHarness
-from tests.features.runs.run_harness import PROFILE, WAZAA
+from tests.features.agents.runs.joint_harness import API
+from tests.features.agents.runs.plan_review_harness import PlanHarness
+from tests.features.agents.runs.run_harness import PROFILE, WAZAA
+from tests.features.oversight.awareness.needs_harness import read_needs, view
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
 
 SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
 WEAKENED = CommitProof(

@@ -12,18 +12,18 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Permission
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard import live_updates, render, viewers
 from bot.dashboard.page import Page, PageData, Request, Viewer
 from bot.dashboard.sign_in import OAuthProvider, sanitize_redirect_path
 from bot.dashboard.web import SECURITY_HEADERS, Dashboard
-from bot.errors import Outage, UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shell import create_sandbox
-from bot.vocabulary import Permission
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import parse_issue_name
 
 LOCAL = "http://localhost:8040"

@@ -7,12 +7,12 @@ from typing import Any
 
 import httpx
 
+from bot.basics.vocabulary import UserId
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard.page import BotParts
 from bot.dashboard.web import Dashboard
 from bot.record.snapshots import Actor
-from bot.vocabulary import UserId
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 
 URL = "https://ecos.test"
 SETTINGS = DashboardSettings(

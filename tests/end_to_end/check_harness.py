@@ -2,8 +2,8 @@
 
 from typing import Any
 
+from bot.basics.vocabulary import RepoName
 from bot.system.clock import wall_clock
-from bot.vocabulary import RepoName
 from tests.cli.living import LiveSandbox
 from tests.lab.sandbox.client import Client
 

@@ -17,11 +17,11 @@ from pathlib import Path
 from typing import NoReturn
 
 import bot
+from bot.basics.vocabulary import Language
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.main import main
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 from tests.pauses import HASTE, shorten_bot_intervals, shorten_pauses_of_uvicorn
 
 

@@ -1,6 +1,6 @@
 """Registers an agent with a running bot, and returns the agent's environment."""
 
-from bot.replica_lifecycle import Running
+from bot.app.lifecycle import Running
 from tests.cli.living import LiveSandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 

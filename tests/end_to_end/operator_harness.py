@@ -3,14 +3,14 @@
 import asyncio
 from pathlib import Path
 
+from bot.basics.vocabulary import ReplicaId
 from bot.log.ledger import Ledger
 from bot.log.solo import SoloLog
 from bot.record import codec
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Parked, Received
-from bot.replica import DEDUPLICATED_KINDS
+from bot.replica.assembly import DEDUPLICATED_KINDS
 from bot.system.clock import wall_clock
-from bot.vocabulary import ReplicaId
 from tests.cli.living import LiveSandbox
 
 

@@ -7,14 +7,14 @@ import asyncio
 import os
 import sys
 
-from bot.app import ReplicaTimeouts
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import Duration
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import ReplicaLimits
-from bot.replica_lifecycle import run_replica
-from bot.vocabulary import Duration
 
 SHORT_WRITE_TIMEOUTS = WriteTimeouts(Duration(1_000), Duration(500))
 SHORT_TIMEOUTS = ReplicaTimeouts(

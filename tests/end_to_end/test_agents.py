@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.teams.offers import OFFERS
+from bot.features.agents.claims.offers import OFFERS
 from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, wait_until

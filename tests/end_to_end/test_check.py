@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
-from bot.vocabulary import IssueRef, RepoName
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.check_harness import KIVA, STORY, build_token_environment
 from tests.end_to_end.process import ecos

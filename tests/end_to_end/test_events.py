@@ -8,9 +8,9 @@ import httpx
 import pytest
 
 from bot.api.connection import ConnectionLimits
+from bot.app.lifecycle import Running
 from bot.config.messaging import EVENTS_TOPIC
 from bot.record.clients import ApiTokenGrant
-from bot.replica_lifecycle import Running
 from bot.webhooks.client_limits import ClientQuota
 from tests.cli.living import STORY, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos, wait_until

@@ -12,7 +12,7 @@ from tests.end_to_end.process import FRESH_PROCESS_COMMAND, ROOT, EcosProcess, r
 COMMANDS = ("status", "ready", "why WAZAA#29", "help link", "events --type claim.changed", "rebuild --check")
 SAY_LATE_KINDS = """
 import importlib, pathlib
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 
 register_features()

@@ -17,17 +17,17 @@ from mcp.types import CallToolResult, ErrorData, ListToolsResult, TextContent
 
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import OperatorEndpoint
+from bot.app.operations import TOOLS
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import DAY, Duration, ReplicaId
 from bot.config.messaging import McpSettings, read_mcp_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import TokenManager
-from bot.operations import TOOLS
 from bot.record.clients import ApiTokenGrant
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Duration, ReplicaId
 from tests.api.mcp_stage import build_output_validator, require_mcp_client_path
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox
 from tests.end_to_end.mcp_harness import register_agent

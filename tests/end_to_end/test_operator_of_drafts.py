@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import IssueId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import find_section
-from bot.vocabulary import IssueId
 from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.crews.provider import Provider, Reply
 from tests.end_to_end.operator_of_drafts_harness import DOCS, PLAN

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.events import OFFER_CHANGED_EVENT
+from bot.features.agents.claims.events import OFFER_CHANGED_EVENT
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox.stories.story import load_story

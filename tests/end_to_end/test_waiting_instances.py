@@ -7,8 +7,8 @@ from typing import Any
 import httpx
 import pytest
 
+from bot.app.lifecycle import Running
 from bot.cli.client.worktree import derive_worktree_name
-from bot.replica_lifecycle import Running
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, wait_until
 

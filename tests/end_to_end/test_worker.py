@@ -7,16 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.writers.draft_runner import DraftRunner
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import Duration
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.orchestrator.leader import Leader
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
-from bot.vocabulary import Duration
 from tests.cli.living import (
     LONG_TIMEOUTS,
     STORY,

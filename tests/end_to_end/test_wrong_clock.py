@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from bot.replica_lifecycle import Running
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import DAY, HOUR
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, HOUR
 from tests.cli.living import open_live_sandbox, wait_until_bot_idle
 from tests.end_to_end.wrong_clock_harness import YEAR, Clock, bot
-from tests.features.sessions.served import SessionHarness, build_story_yaml, open_session_harness
+from tests.features.agents.sessions.served import SessionHarness, build_story_yaml, open_session_harness
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

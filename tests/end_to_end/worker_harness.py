@@ -3,7 +3,7 @@
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from bot.replica_lifecycle import Running
+from bot.app.lifecycle import Running
 from tests.cli.living import LiveSandbox
 from tests.end_to_end.process import FRESH_PROCESS_COMMAND, EcosProcess, ecos, spawn_ecos
 

@@ -4,10 +4,10 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 
-from bot.app import ReplicaAdapters
-from bot.replica_lifecycle import Running, run_replica
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import ReplicaAdapters
+from bot.basics.vocabulary import DAY, Instant
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Instant
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox
 
 YEAR = 365 * DAY

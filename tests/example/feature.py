@@ -1,10 +1,11 @@
 """An example feature: ``/ecos wave`` greets an issue or pull request, and the reply says how often it was greeted."""
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -21,7 +22,6 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import Index, Instant, IssueId, Permission
 
 TEXTS = MessageTemplates(__file__)
 WAVES = FeatureTable("waves", IssueId, int)

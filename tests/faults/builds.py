@@ -12,9 +12,9 @@ from typing import Any
 from bot.cluster.group.member import GroupMember
 from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import RaftEngine
-from bot.feature_list import FEATURES, register_features
-from bot.features.claims import rules
-from bot.features.sessions.yjs.editor import EditorConnection
+from bot.features.agents.claims import rules
+from bot.features.agents.sessions.yjs.editor import EditorConnection
+from bot.features.feature_list import FEATURES, register_features
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
 from bot.orchestrator.feature import Feature, register_feature_rows
@@ -22,7 +22,7 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 from bot.state.fold.facts import FactFold
 
 OriginalFunction = Callable[..., Any]

@@ -23,14 +23,15 @@ from typing import Any
 
 from httpcore import AsyncHTTP11Connection
 
-from bot.app import Bot
+from bot.app.lifecycle import Running
+from bot.app.wiring import Bot
+from bot.basics.vocabulary import Duration
 from bot.cli.admin import serve
 from bot.cli.main import main
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.cluster.raft.engine import RaftEngine
 from bot.config.settings import Settings
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.github.client import HttpGitHub
 from bot.github.limits import RateLimits
 from bot.github.writes.marker import find_marker, is_roll_up_marker
@@ -41,9 +42,8 @@ from bot.log.ledger import Ledger
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.entry import CommittedEntry, Proposal
-from bot.replica_lifecycle import Running
+from bot.runner_api.agent_tools import AgentRow
 from bot.state.snapshot import compute_state_hash
-from bot.vocabulary import Duration
 from bot.webhooks.endpoint import WebhookSettings
 from tests.end_to_end import fork_server
 from tests.end_to_end.quick_bot import SHORT_TIMEOUTS

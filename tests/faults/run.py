@@ -16,7 +16,7 @@ from random import Random
 import httpx
 import pytest
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.record.payload import make_webhook_cause
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.end_to_end.process import ROOT

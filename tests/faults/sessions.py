@@ -15,7 +15,7 @@ from typing import Any
 
 import httpx
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.messaging.jsonrpc import UNAVAILABLE
 from tests.faults.editors import Editor, start_npm_editor, start_pycrdt_editor
 from tests.faults.faults import NETWORK_FAULTS, PROCESS_FAULTS

@@ -6,12 +6,12 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import Any
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
 from bot.log.port import PROTOCOL_KINDS
 from bot.record.entry import Entry, Proposal
-from bot.vocabulary import Index, Term
 
 EntryPosition = tuple[Index, str]
 """An index in the log, and the digest of the entry that a process found there."""

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from bot.feature_list import FEATURES
+from bot.features.feature_list import FEATURES
 from bot.orchestrator.feature import Feature, register_feature_rows
 
 

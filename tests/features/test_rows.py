@@ -3,10 +3,11 @@
 from collections import Counter
 from dataclasses import fields
 
+from bot.basics.registry import Registry
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Command
-from bot.feature_list import FEATURES
-from bot.features.drafts.purposes import PURPOSES
+from bot.features.feature_list import FEATURES
+from bot.features.plans.drafts.purposes import PURPOSES
 from bot.orchestrator import feature as declaration
 from bot.orchestrator.act.write_table import WRITE_KINDS
 from bot.orchestrator.feature import Feature
@@ -21,7 +22,6 @@ from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, TerminalCommandSubmitted
 from bot.record.message import Message
-from bot.registry import Registry
 from bot.state.fold.facts import FOLDS
 from bot.state.maintained_aspects import get_maintained_aspects
 from tests.features.extra_feature import register_extra_feature

@@ -8,9 +8,9 @@ import yaml
 
 from bot.commands.catalogue import list_command_specs
 from bot.config.variables import VARIABLES
-from bot.features.sessions.yjs.binary import pack_values
+from bot.features.agents.sessions.yjs.binary import pack_values
 from bot.text.section import set_section
-from tests.features.sessions.writers import Writer
+from tests.features.agents.sessions.writers import Writer
 
 TESTS = Path(__file__).parents[1]
 
@@ -45,7 +45,7 @@ def _collect_seed_texts(target: str) -> list[str]:
         settings = (f"{needed}{variable.name}='{variable.default}'" for variable in VARIABLES[4:])
         return [*re.findall(r"(?s)```ya?ml\n(.*?)```", pages), *settings]
     if target == "papers":
-        labelled = yaml.safe_load((TESTS / "features/drafts/research/references.yml").read_text("utf-8"))
+        labelled = yaml.safe_load((TESTS / "features/plans/drafts/research/references.yml").read_text("utf-8"))
         return [f"# References\n{reference['line']}" for reference in labelled["references"]]
     files = sorted(TESTS.glob("scenarios/comments/*.txt"))
     scenarios = "".join(file.read_text("utf-8") for file in files)

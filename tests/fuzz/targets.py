@@ -5,6 +5,8 @@ from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_commands, parse_terminal_command
@@ -16,15 +18,14 @@ from bot.config.policy import compute_policy_hash, find_policy_warnings, parse_p
 from bot.config.repository_file import build_config_file_record
 from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
-from bot.errors import Misconfigured, UserMistake
-from bot.feature_list import register_features
-from bot.features.drafts.research.matcher import match_closest_paper
-from bot.features.drafts.research.references import find_references, find_unparsed_entries
-from bot.features.sessions.yjs.authorship import check_update
-from bot.features.sessions.yjs.binary import BinaryReader
-from bot.features.sessions.yjs.document import SessionDocument
-from bot.features.sessions.yjs.edit import split_update
-from bot.features.sessions.yjs.update import count_utf16_units, decode_update, encode_update
+from bot.features.agents.sessions.yjs.authorship import check_update
+from bot.features.agents.sessions.yjs.binary import BinaryReader
+from bot.features.agents.sessions.yjs.document import SessionDocument
+from bot.features.agents.sessions.yjs.edit import split_update
+from bot.features.agents.sessions.yjs.update import count_utf16_units, decode_update, encode_update
+from bot.features.feature_list import register_features
+from bot.features.plans.drafts.research.matcher import match_closest_paper
+from bot.features.plans.drafts.research.references import find_references, find_unparsed_entries
 from bot.orchestrator.runtime.paper_library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
@@ -38,8 +39,7 @@ from bot.text.relations import build_grammar_settings
 from bot.text.section import SectionPlacementError, find_section, set_section, strip_sections
 from bot.text.skills import build_assignee_and_label_marks
 from bot.text.words import extract_keywords
-from bot.vocabulary import RepoName
-from tests.features.sessions.writers import NOW
+from tests.features.agents.sessions.writers import NOW
 
 register_features()
 

@@ -6,10 +6,10 @@ from typing import Any
 import jwt
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, generate_private_key
 
+from bot.basics.vocabulary import DAY, InstallationId, Instant
 from bot.github.app_auth import AppAuth
 from bot.github.client import HttpGitHub
 from bot.github.port import Call
-from bot.vocabulary import DAY, InstallationId, Instant
 from tests.github.tiny_server import ReceivedRequest, Say, TinyServer
 
 INSTALLATION = InstallationId(7)

@@ -1,8 +1,8 @@
 """Sample calls, and functions that send them through the pacer."""
 
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer
-from bot.vocabulary import InstallationId, Instant
 
 T = Instant(1_780_000_000_000)
 ONE, TWO = InstallationId(1), InstallationId(2)

@@ -3,13 +3,13 @@
 from collections.abc import Coroutine
 from typing import Any
 
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import CommentId
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.lab.sandbox.acts import Comment
 from bot.record.action import RefreshItemAspect, Reply
 from bot.record.message import HelpShown
-from bot.vocabulary import CommentId
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 
 TEXT, OTHER = "What was asked", "Something else"

@@ -1,5 +1,6 @@
 """Sample calls of the GitHub reader, each with the path that it requests."""
 
+from bot.basics.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 from bot.github import reader
 from bot.github.comment import build_comment_call
 from bot.github.reader import (
@@ -14,7 +15,6 @@ from bot.github.reader import (
 )
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.link import Origin
-from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 HERE = InstallationId(7)
 WAZAA = RepoName("acme", "WAZAA")

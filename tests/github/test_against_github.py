@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Permission, UserId
 from bot.github.app_auth import AppAuth
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import (
@@ -19,7 +20,6 @@ from bot.github.reader import (
     read_repository,
     read_user,
 )
-from bot.vocabulary import Permission, UserId
 from tests.conformance.github_schema import GitHubSchema
 from tests.github.app import CLOCK_START, INSTALLATION, Clock, get_app_key
 from tests.github.reader_harness import CALLS

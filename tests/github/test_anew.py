@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
 from bot.github.writes.task import EarlierAttempts, FinalCheckResult, WritePostponed
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform_task, settle_task
-from bot.vocabulary import Duration, Instant
 from tests.github.performer_harness import (
     OTHER,
     TEXT,

@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.serialization import (
     PrivateFormat,
 )
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.github.app_auth import AppAuth, BearerToken, load_private_key
 from bot.github.client import HttpGitHub
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome

@@ -2,6 +2,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.writes.classify import (
     MAX_RETRY_DELAY,
@@ -14,7 +15,6 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.task import EarlierAttempts, GivenUp, TimedOutcome, WritePostponed
 from bot.record.action import Reply
-from bot.vocabulary import InstallationId, Instant
 from tests.github.virtual import ActionHarness
 
 NOW = Instant(1_000_000)

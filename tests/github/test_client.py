@@ -7,10 +7,10 @@ from typing import Literal
 
 import pytest
 
+from bot.basics.vocabulary import DAY
 from bot.github.http import API_VERSION
 from bot.github.listing import read_comments
 from bot.github.port import GRAPHQL_PATH, NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, Outcome
-from bot.vocabulary import DAY
 from tests.github.app import (
     INSTALLATION,
     build_comment_call,

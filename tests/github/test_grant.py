@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId
 from bot.github.app_permissions import EVENTS, PERMISSIONS, build_installation_grant_call, read_missing_grants
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.record.observed import MissingAppPermissions
-from bot.vocabulary import InstallationId
 
 
 def told(permissions: Any, events: Any) -> GitHubAnswer:

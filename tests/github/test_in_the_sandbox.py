@@ -8,6 +8,17 @@ from dataclasses import replace
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import (
+    DAY,
+    Duration,
+    InstallationId,
+    IssueRef,
+    ItemKind,
+    Permission,
+    RepoName,
+    UserId,
+    Visibility,
+)
 from bot.github.app_auth import AppAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.github.limits import is_rate_limited, read_retry_time
@@ -36,7 +47,6 @@ from bot.lab.sandbox.faults import ErrorStatus, Fault, FaultPlan, LateWrite, Rul
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import DAY, Duration, InstallationId, IssueRef, ItemKind, Permission, RepoName, UserId, Visibility
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.github.app import Clock

@@ -2,7 +2,8 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId
 from bot.github.listing import (
     FetchedComment,
     build_items_call,
@@ -17,7 +18,6 @@ from bot.github.port import GitHubAnswer, NoAnswer
 from bot.github.reader import build_next_page_call
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
-from bot.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId
 from tests.github.listing_harness import COMMENT
 
 HERE, WAZAA = InstallationId(7), RepoName("acme", "WAZAA")

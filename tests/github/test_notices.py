@@ -1,6 +1,6 @@
+from bot.basics.vocabulary import InstallationId
 from bot.github.notices import ApiWarningTracker
 from bot.github.port import Call, GitHubAnswer
-from bot.vocabulary import InstallationId
 
 HOME = InstallationId(1)
 

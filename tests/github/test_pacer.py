@@ -1,10 +1,10 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import RateLimits
 from bot.github.pacer import Pacer, creates_content, get_point_cost
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
-from bot.vocabulary import Duration, Instant
 from tests.github.pacer_harness import COMMENT, ONE, READ, TWO, T, instant_after, send, send_until_throttled
 
 EDIT = Call(ONE, "PATCH", "/repos/o/r/issues/comments/5")

@@ -11,7 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import CommentId, Duration, Index, Instant
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.label import Label
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
@@ -29,7 +30,6 @@ from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, EditComment
 from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.record.action import BLOCKED_LABEL, ActionId, React, Reaction, RefreshItemAspect
-from bot.vocabulary import CommentId, Duration, Index, Instant
 from tests.github.performer_harness import (
     OTHER,
     TEXT,

@@ -4,13 +4,13 @@ person unpinned it.
 
 import pytest
 
-from bot.features.rollup.pin import PinEnd, PinEnded, PinPlan
+from bot.basics.vocabulary import CommentId, Instant
+from bot.features.plans.rollup.pin import PinEnd, PinEnded, PinPlan
 from bot.github.writes.marker import append_marker, build_kept_comment_marker
 from bot.github.writes.task import WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
 from bot.orchestrator.act.action_run import perform_task
-from bot.vocabulary import CommentId, Instant
 from tests.github.performer_harness import (
     OTHER,
     TEXT,

@@ -7,7 +7,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant, ItemKind, ItemState, Permission, RepoId, RepoName, UserId, Visibility
 from bot.github import comment, reader
 from bot.github.comment import read_comment_body
 from bot.github.objects import GHOST, FetchedItem, parse_shape, to_instant
@@ -32,7 +33,6 @@ from bot.record.comment import CommentKind
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection
-from bot.vocabulary import Instant, ItemKind, ItemState, Permission, RepoId, RepoName, UserId, Visibility
 from tests.github.reader_harness import CALLS, HERE, WAZAA
 
 ANN = {"id": 5, "login": "ann", "type": "User"}

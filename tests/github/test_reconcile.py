@@ -2,7 +2,8 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import AttemptId, Duration, Instant
 from bot.github.port import GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.github.reconcile import (
@@ -16,7 +17,6 @@ from bot.github.reconcile import (
     read_date_header,
     read_delivery_payload,
 )
-from bot.vocabulary import AttemptId, Duration, Instant
 from tests.github.virtual import yield_call
 
 NINE = Instant(1_772_442_000_000)

@@ -5,10 +5,10 @@ import random
 
 import pytest
 
+from bot.basics.vocabulary import HOUR
 from bot.github.limits import MINUTE, RateLimits
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer, NoAnswer
-from bot.vocabulary import HOUR
 from tests.github.pacer_harness import COMMENT, ONE, READ, T, instant_after, send_until_throttled
 
 SECONDARY = GitHubAnswer(403, {"retry-after": "60"})

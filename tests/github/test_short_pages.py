@@ -4,7 +4,8 @@ import asyncio
 
 import pytest
 
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import Relation
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.native_relations import build_related_items_call, has_native_relation
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS_PATH, fetch_raw_answer
@@ -15,7 +16,6 @@ from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
 from bot.record.action import RefreshItemAspect, Reply
 from bot.record.message import HelpShown
-from bot.vocabulary import Relation
 from tests.github.performer_harness import comment_as_app, comment_as_person
 from tests.github.virtual import ActionHarness
 from tests.lab.sandbox.client import app_jwt

@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant
 from bot.github.notices import ApiWarningTracker
 from bot.github.port import Call, GitHubAnswer
 from bot.github.reader import read_item
 from bot.github.writes.classify import PermanentRefusal, RetryLater, classify_outcome
 from bot.github.writes.task import TimedOutcome
-from bot.vocabulary import Instant
 
 BEFORE, AFTER = "Wed, 27 Nov 2019 14:34:29 GMT", "Fri, 27 Nov 2020 14:34:29 GMT"
 CALL = Call(None, "GET", "/repos/o/r/issues/1")

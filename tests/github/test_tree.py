@@ -1,12 +1,12 @@
 """The calls that list and read the files of a default branch."""
 
+from bot.basics.vocabulary import RepoName
 from bot.github.files import tree
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.stories.story import parse_story
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, app_jwt, world_from
 from tests.lab.sandbox.conftest import SMALL
 

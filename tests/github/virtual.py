@@ -10,6 +10,7 @@ from types import coroutine
 from typing import Any
 from urllib.parse import unquote
 
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, RepoName
 from bot.github.app_permissions import PERMISSIONS
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.writes.marker import strip_marker
@@ -33,7 +34,6 @@ from bot.lab.sandbox.wire import Answered, Observer, Request
 from bot.lab.sandbox.world import World
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time, perform_task, settle_task
 from bot.record.action import Action, ActionId
-from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoName
 from tests.lab.sandbox.client import public_key
 
 START = Instant(1_772_442_000_000)

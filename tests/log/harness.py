@@ -1,9 +1,9 @@
 """Builds numbered log entries, and commits them to a ledger."""
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.record.text import Text
-from bot.vocabulary import Index, Instant, Term
 
 
 def make_slots(first: int, last: int, *texts: Text, size: int = 100) -> list[LogSlot]:

@@ -7,6 +7,7 @@ from pathlib import Path
 import apsw
 import pytest
 
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.errors import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.history import Change, LogSlot
@@ -14,7 +15,6 @@ from bot.log.ledger import Ledger
 from bot.log.port import ReplicaRole
 from bot.log.solo import SoloLog
 from bot.record.entry import Proposal
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 Trouble = Callable[[str, str], None]
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.log.errors import OutcomeUnknown, Stopped
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader

@@ -8,11 +8,11 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.log.history import Change, History, LogSlot
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index, Instant, Term
 
 ONCE = frozenset({"received"})
 WRITES = st.lists(

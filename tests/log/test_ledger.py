@@ -7,7 +7,8 @@ from pathlib import Path
 import apsw
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.errors import OutcomeUnknown, Stopped
 from bot.log.history import Change, LogSlot, Vote
@@ -15,7 +16,6 @@ from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 from tests.log.harness import commit_entries, make_slots
 
 SECRET = make_salted_text("words that somebody takes back", b"s" * 16)

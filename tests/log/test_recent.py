@@ -2,10 +2,10 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.log.memory import MemoryHistory
 from bot.log.tail import MAX_CACHE_BYTES, LogTail, RecentEntryCache
 from bot.record.entry import CommittedEntry, Entry
-from bot.vocabulary import Index, Instant, Term
 
 
 def run(first: int, last: int, size: int = 0) -> tuple[CommittedEntry, ...]:

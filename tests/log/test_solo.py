@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
 from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Refused, Stopped
 from bot.log.history import Change, History, LogSlot
@@ -18,7 +19,6 @@ from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES
 from bot.log.writer import MAX_PROPOSALS_PER_SYNC
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 ME = ReplicaId("a")
 

@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Index, Instant, Term, TextId
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record.entry import Entry
-from bot.vocabulary import Index, Instant, Term, TextId
 
 pytestmark = pytest.mark.slow
 

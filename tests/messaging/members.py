@@ -10,12 +10,12 @@ import pytest
 from bot.api.operation import Operation, Params, Result
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient, create_http_client
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index
 from bot.config.folder import get_operator_token_path
-from bot.errors import Outage
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, NO_MAJORITY_MESSAGE
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.vocabulary import Index
 from tests.cluster.group.bots import BotGroup
 from tests.cluster.meshes import until
 

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Duration, Instant
 from bot.messaging.bus.queue import JobQueue, JobState, QueuedJob, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.group import ReplicaGroup
@@ -14,7 +15,6 @@ from bot.messaging.jobs.board import InProcessJobSource, JobBoard
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import JobAssignment, JobPerformer, JobStage, JobWorker, ProgressCallback, Report
 from bot.messaging.jobs.worker_choice import WorkerInfo
-from bot.vocabulary import Duration, Instant
 
 pytestmark = pytest.mark.anyio
 

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Visibility
 from bot.github.port import NoAnswer
 from bot.lab.sandbox import acts
 from bot.messaging.access import ROLE_CACHE_TTL_MS, RepositoryAccess
 from bot.record.clients import ApiTokenGrant
-from bot.vocabulary import Visibility
 from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import HarnessGitHub, make_user_grant, parse_events, read_event_lines, request_events
 from tests.replica.harness import ReplicaHarness, parse_issue_name

@@ -6,10 +6,10 @@ The store reads the ledger when the bot stops, even if the bot stops because the
 import apsw
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index
 from bot.log.memory import MemoryHistory
 from bot.messaging.events.store import EventStore
-from bot.vocabulary import Index
 
 
 class Unreadable(MemoryHistory):

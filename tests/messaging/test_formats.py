@@ -15,17 +15,17 @@ from cloudevents.core.v1.event import CloudEvent
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.errors import UserMistake
-from bot.features.claims.paths import ClaimPaths, PathsReported, digest_path
-from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
-from bot.features.claims.tools.arguments import Ask
-from bot.frozen import replace
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant
+from bot.features.agents.claims.offers import Offer, OfferSet, StaffingChanged
+from bot.features.agents.claims.paths import ClaimPaths, PathsReported, digest_path
 from bot.messaging.events.event import FeedEvent, list_event_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
+from bot.runner_api.agent_tools import Ask
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import Instant
-from tests.features.claims.repairs.repair_harness import ISSUE, RepairHarness
+from tests.features.agents.repairs.repair_harness import ISSUE, RepairHarness
 from tests.messaging.harness import close_issue, make_harness_with_bodies
 from tests.messaging.heard import parse_events, request_events
 

@@ -11,9 +11,10 @@ import pytest
 from structlog.testing import capture_logs
 
 from bot import __version__
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import DAY, ReplicaId
 from bot.cluster.mesh.mesh import Mesh
-from bot.errors import Outage, UserMistake
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import JobQueue, QueuedJob, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
@@ -26,7 +27,6 @@ from bot.messaging.jobs.worker_choice import WorkerInfo
 from bot.messaging.jsonrpc import Nothing
 from bot.record.draft import DraftAuthorKind
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import open_bot_group
 from tests.cluster.meshes import Meshes, open_meshes, until

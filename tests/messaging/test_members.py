@@ -14,15 +14,15 @@ import pytest
 from bot.api.arguments import Arguments, NameArguments, TokenRow
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import create_http_client
+from bot.app.operations import ADD_TOKEN, REVOKE_TOKEN, TOOLS
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.config.messaging import EVENTS_TOPIC
-from bot.errors import Misconfigured, UserMistake
-from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.arguments import AgentRow
+from bot.features.agents.tools.operations import ADD_AGENT, LIST_AGENTS
 from bot.messaging.group import NO_MAJORITY_MESSAGE
 from bot.messaging.jsonrpc import UNAVAILABLE, Nothing
-from bot.operations import ADD_TOKEN, REVOKE_TOKEN, TOOLS
 from bot.record.clients import ApiTokenGrant
+from bot.runner_api import agent_tools as tools
+from bot.runner_api.agent_tools import AgentRow
 from bot.state.feature_tables.claims import CLAIMS
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox
 from tests.cluster.group.bots import open_bot_group

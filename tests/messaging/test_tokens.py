@@ -3,11 +3,11 @@
 import pytest
 from starlette.requests import Request
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
 from bot.messaging.tokens import OPERATOR_GRANT, TokenManager, hash_token
 from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused
-from tests.features.runs.booking_harness import PROFILE, SLOT, book, build_running_state
+from tests.features.agents.runs.booking_harness import PROFILE, SLOT, book, build_running_state
 from tests.state.harness import ISSUE
 
 READER = ApiTokenGrant("reader")

@@ -4,6 +4,23 @@ have answered.
 
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import (
+    CommentId,
+    DeliveryId,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    ItemKind,
+    ItemState,
+    Permission,
+    Relation,
+    RepoId,
+    RepoName,
+    TextId,
+    UserId,
+    Visibility,
+)
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import build_situation_if_current, build_text_request
 from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
@@ -32,23 +49,6 @@ from bot.record.policy import CustomRelationPhrase, Policy
 from bot.record.text import make_salted_text
 from bot.state import keys
 from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
-from bot.vocabulary import (
-    CommentId,
-    DeliveryId,
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    RepoId,
-    RepoName,
-    TextId,
-    UserId,
-    Visibility,
-)
 from tests.state.logs import START, LogBuilder
 
 ANNA, BOB = Actor(UserId(1), "anna"), Actor(UserId(2), "bob")

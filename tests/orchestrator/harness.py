@@ -6,13 +6,13 @@ from dataclasses import replace
 from types import FrameType
 from typing import Any
 
+from bot.basics.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Permission, Relation, TextId
 from bot.record.action import Action
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryImportCompleted, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.payload import PolicyAdopted
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Permission, Relation, TextId
 from tests.orchestrator.decider import HERE, OWNER, POLICY, WAZAA
 from tests.state.logs import START, LogBuilder
 

@@ -2,15 +2,16 @@
 
 import pytest
 
-from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.holds.answers import track_answers
-from bot.features.drafts.inbounds import DraftJudged
-from bot.features.drafts.rule import _decide_reaction
-from bot.features.drafts.table import OPEN_DRAFTS, Draft
-from bot.features.links.handlers import find_thread_for_link
-from bot.features.runs.drops.facts import DropEffects
-from bot.features.split.facts import SPLITS, Split
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
+from bot.features.agents.claims.hold_facts import AnswerSubmitted
+from bot.features.agents.claims.holds.answers import track_answers
+from bot.features.agents.runs.drops.facts import DropEffects
+from bot.features.agents.split.facts import SPLITS, Split
+from bot.features.plans.drafts.inbounds import DraftJudged
+from bot.features.plans.drafts.rule import _decide_reaction
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.plans.links.handlers import find_thread_for_link
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.situation import build_situation, build_text_request
 from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
@@ -29,7 +30,6 @@ from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
 from bot.text.disarm import disarm_text, quote_disarmed
-from bot.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from tests.state import harness
 from tests.state.harness import (
     ANNA,

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 
+from bot.basics.vocabulary import RepoId
 from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.refusal import Refusal
@@ -21,7 +22,6 @@ from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Markdown, TemplateMacros
-from bot.vocabulary import RepoId
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 pytestmark = pytest.mark.slow

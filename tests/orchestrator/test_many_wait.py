@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import AttemptId, DeliveryId, Index, Instant, IssueId, ReplicaId, Term
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer
 from bot.lab.simulation.event_loop import virtual_loop
@@ -30,7 +31,6 @@ from bot.record.fact import InstallationObserved
 from bot.record.inbound import ItemDeleted, Source
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Decided, DeliveryMissed, Received
-from bot.vocabulary import AttemptId, DeliveryId, Index, Instant, IssueId, ReplicaId, Term
 from tests.conftest import LONG
 from tests.orchestrator.decider import APP, HERE, OWNER, WAZAA
 from tests.orchestrator.harness import build_log_with_outbox, count_function_calls, make_issue_ids
@@ -45,7 +45,7 @@ FEW, MANY = 100, 5_000 if LONG else 1_000
 def _without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     """A thread would end at any moment of the virtual time, and the work of the start would be counted there."""
     monkeypatch.setattr("bot.orchestrator.runtime.context.MANY_LINKS", sys.maxsize)
-    monkeypatch.setattr("bot.features.checks.plan_comment.watcher.MANY_LINKS", sys.maxsize)
+    monkeypatch.setattr("bot.features.oversight.review.plan_comment.watcher.MANY_LINKS", sys.maxsize)
 
 
 class Replica:

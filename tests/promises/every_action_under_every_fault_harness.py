@@ -5,34 +5,35 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from bot.features.branches.closing import CloseMerged
-from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
-from bot.features.checks.facts import QUEUE_CHECK, VERDICT_CHECK
-from bot.features.ci.rerun import RerunFailedJobs
-from bot.features.claims.discoveries.filing import FileIssue
-from bot.features.claims.holds.confirmation import CloseUnchanged
-from bot.features.claims.holds.ending import EndQuestion
-from bot.features.claims.repairs.remark_comments import PostRemark
-from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
-from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
-from bot.features.config_files.check import ConfigCheckPlan
-from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
-from bot.features.drafts.proposal_closing import CloseProposal
-from bot.features.drafts.proposal_editing import EditProposal, ProposalEditPlan
-from bot.features.drafts.proposal_notes import ProposalNote, WriteProposalNote
-from bot.features.drafts.section import SectionWritePlan
-from bot.features.folding.write import MinimizeComment
-from bot.features.merging.plan_closing import CloseMergedPlan
-from bot.features.native.facts import MirrorLink
-from bot.features.plan_files.rules import FilePlan
-from bot.features.plan_lines.facts import EditLines
-from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.features.rollup.pin import PinEnd, PinPlan
-from bot.features.runs.comment.feature import RUN_COMMENT
-from bot.features.runs.drops.closing import CloseDropped
-from bot.features.runs.removals.reopening import ReopenUnfinished
-from bot.features.split.empty_plan import CloseEmptyPlan
-from bot.features.split.writes import ClosePart, FilePart, IssueAsFiled
+from bot.basics.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Permission, Relation, TextId
+from bot.features.agents.claims.discoveries.filing import FileIssue
+from bot.features.agents.claims.holds.confirmation import CloseUnchanged
+from bot.features.agents.claims.holds.ending import EndQuestion
+from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
+from bot.features.agents.plan_files.rules import FilePlan
+from bot.features.agents.repairs.remark_comments import PostRemark
+from bot.features.agents.runs.comment.feature import RUN_COMMENT
+from bot.features.agents.runs.drops.closing import CloseDropped
+from bot.features.agents.runs.removals.reopening import ReopenUnfinished
+from bot.features.agents.split.empty_plan import CloseEmptyPlan
+from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
+from bot.features.plans.drafts.proposal_closing import CloseProposal
+from bot.features.plans.drafts.proposal_editing import EditProposal, ProposalEditPlan
+from bot.features.plans.drafts.proposal_notes import ProposalNote, WriteProposalNote
+from bot.features.plans.drafts.section import SectionWritePlan
+from bot.features.plans.native.facts import MirrorLink
+from bot.features.plans.plan_lines.facts import EditLines
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.features.plans.rollup.pin import PinEnd, PinPlan
+from bot.features.pulls.branches.closing import CloseMerged
+from bot.features.pulls.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
+from bot.features.pulls.checks.facts import QUEUE_CHECK, VERDICT_CHECK
+from bot.features.pulls.ci.rerun import RerunFailedJobs
+from bot.features.pulls.merging.plan_closing import CloseMergedPlan
+from bot.features.upkeep.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
+from bot.features.upkeep.config_files.check import ConfigCheckPlan
+from bot.features.upkeep.folding.write import MinimizeComment
 from bot.github.files.patch_lines import PatchLine
 from bot.github.port import Call
 from bot.github.writes import marker
@@ -71,7 +72,6 @@ from bot.record.policy import Alias, FileKind
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.text.section import hash_section_content, set_section
-from bot.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Permission, Relation, TextId
 from tests.github.virtual import REPOSITORY_NAME, START, TOKEN, ActionHarness
 
 TEXT, OLDER = "Links of this item", "Links as they were"

@@ -13,14 +13,14 @@ from tempfile import TemporaryDirectory
 
 import httpx
 
-from bot.feature_list import register_features
+from bot.basics.vocabulary import RepoName
+from bot.features.feature_list import register_features
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, run_lab, shop
 from bot.lab.runs.plan import PLAN
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.vocabulary import RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.attempts_harness import list_attempt_endings
 

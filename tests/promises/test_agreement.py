@@ -10,10 +10,11 @@ from typing import Any
 
 import pytest
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft.membership import Configuration
-from bot.errors import Misconfigured
 from bot.log.admission import MAX_KEY_CHARACTERS, MAX_WAITING_PROPOSALS
 from bot.log.errors import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.ledger import Ledger
@@ -23,7 +24,6 @@ from bot.log.solo import SoloLog
 from bot.log.tail import MAX_CACHE_BYTES
 from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
 from bot.record.text import make_salted_text
-from bot.vocabulary import Index, Instant, ReplicaId
 from tests.cluster.etcd_group import open_etcd_group
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.cluster.etcd_servers import etcd as etcd

@@ -8,13 +8,13 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Duration, Language
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, WebhookRates
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import SectionContent
-from bot.vocabulary import Duration, Language
 from tests.conftest import LONG
-from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.features.plans.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.virtual import SimulationSettings
 
 pytestmark = pytest.mark.slow

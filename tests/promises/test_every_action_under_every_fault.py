@@ -11,14 +11,14 @@ from types import ModuleType
 
 import pytest
 
-from bot.features.merging.write import MergePull
+from bot.basics.vocabulary import Duration, Instant
+from bot.features.pulls.merging.write import MergePull
 from bot.github.writes import maintained_comment, reply
 from bot.github.writes.own_comments import Found
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask, WriteTimeouts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.act.write_table import index_write_kinds
-from bot.vocabulary import Duration, Instant
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
 from tests.github.virtual import START, ActionEnding, ActionHarness
@@ -41,7 +41,7 @@ def observer() -> Observer | None:
 
 
 def test_every_action_kind_has_a_fault_injection_case() -> None:
-    """A merge is judged from the whole state, so ``tests/features/merging`` gives it its faults and kills."""
+    """A merge is judged from the whole state, so ``tests/features/pulls/merging`` gives it its faults and kills."""
     assert index_write_kinds().keys() == {(MergePull, None), *(case.kind for case in CASES.values())}
 
 

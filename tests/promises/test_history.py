@@ -8,14 +8,14 @@ from struct import pack
 
 import pytest
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, StateHash, Term, TextId
 from bot.log.history import DEDUPLICATION_WINDOW_MS, Change, History, LogCheck, LogSlot, LogTip, StoredSnapshot, Vote
 from bot.log.jsonl_export import verify_export
 from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.record.entry import CommittedEntry, Entry
 from bot.record.text import Place, Text, make_salted_text
-from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, StateHash, Term, TextId
 
 HELLO = make_salted_text("hello \ud83d", b"s" * 16)
 

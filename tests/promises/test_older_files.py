@@ -7,18 +7,18 @@ from types import SimpleNamespace
 import msgspec
 import pytest
 
+from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.config.folder import get_agent_output_path
 from bot.dashboard.review import progress
 from bot.dashboard.review.remarks import unsent
 from bot.dashboard.review.store import NoteStore
-from bot.features.runs.service.reports import ReportStore
+from bot.features.agents.runs.service.reports import ReportStore
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.runner.agents.profiles import load_accepted_tests
 from bot.runner.folder import Folder, ProfileSource
 from bot.runner.git.record import read_record
 from bot.runner.testing.memory import ResultFile
 from bot.toolchains.project_command import ProjectCommand
-from bot.vocabulary import Instant, IssueId, RepoId
 from tests.promises.older_ledgers_harness import data as data
 from tests.promises.older_ledgers_harness import find_losses
 

@@ -13,7 +13,8 @@ from typing import Any
 import msgspec
 import pytest
 
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.basics.vocabulary import DAY
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own import journal
 from bot.github.own.seal import find_seal
 from bot.lab.sandbox.wire import Observer
@@ -21,7 +22,6 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.fact import PlanEntry
 from bot.state import snapshot
-from bot.vocabulary import DAY
 from tests.cli.living import LONG_TIMEOUTS, STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, run_ecos_serve
 from tests.promises.older_ledgers_harness import LEDGERS, LEFT, find_losses

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.ci import ScriptedCi
@@ -16,7 +17,6 @@ from bot.lab.runs.lab import PROFILE, Lab, Runner, run_lab, shop
 from bot.lab.runs.plan import PLAN
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.model.commits import tip
-from bot.vocabulary import RepoId
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.promises.releases_harness import RELEASED, unpack_release
 from tests.runner.attempts_harness import list_attempt_endings

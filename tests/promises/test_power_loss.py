@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import Change
@@ -17,7 +18,6 @@ from bot.log.ledger import Ledger
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId
 from tests.conftest import LONG
 
 pytestmark = pytest.mark.slow

@@ -15,6 +15,8 @@ from typing import Any
 import click
 import pytest
 
+from bot.app.operations import OPERATIONS
+from bot.basics.vocabulary import Language
 from bot.cli.main import ecos
 from bot.cluster import frame
 from bot.cluster.etcd import layout
@@ -36,13 +38,11 @@ from bot.log.history import Vote
 from bot.messaging.bus import queue
 from bot.messaging.events.record import EventRecord
 from bot.messaging.jobs import board, crews, pages
-from bot.operations import OPERATIONS
 from bot.record.clients import ApiTokenGrant
 from bot.record.group import GroupMemberSeat
 from bot.record.kind import CLASS_BY_KIND
 from bot.record.leaving import LeaveThreadRequested
 from bot.state import snapshot, tables
-from bot.vocabulary import Language
 from tests.promises.shapes import describe_type
 from tests.promises.visit import BotProbe, start_probed_bot
 from tests.promises.what_was_offered_harness import _render_group_metrics

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Outage
 from bot.cli.client import remote
-from bot.errors import Outage
-from bot.features.runs.jobs.arguments import TakeJob
-from bot.features.runs.operations import TAKE_JOB
-from bot.features.runs.released.arguments import ListChores
-from bot.features.runs.released.operations import CHORES
+from bot.features.agents.runs.operations import TAKE_JOB
+from bot.features.agents.runs.released.arguments import ListChores
+from bot.features.agents.runs.released.operations import CHORES
 from bot.orchestrator.rules.ruleset import RULES_VERSION
+from bot.runner_api.jobs import TakeJob
 from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import find_free_address

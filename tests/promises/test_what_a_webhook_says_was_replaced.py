@@ -9,13 +9,13 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Language
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.markdown.blocks import normalize_newlines
-from bot.vocabulary import Language
 from tests.choice import mark_long_except
-from tests.features.drafts.sectioned import PLAN, WORDS, SectionHarness
+from tests.features.plans.drafts.sectioned import PLAN, WORDS, SectionHarness
 from tests.replica.harness import replace_webhook_body
 from tests.replica.virtual import SimulationSettings
 

@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Instant, IssueRef
 from bot.github.port import Call
 from bot.github.writes import maintained_comment
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, build_reply_marker
@@ -23,7 +24,6 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record.action import ActionId
 from bot.text.section import strip_sections
-from bot.vocabulary import Instant, IssueRef
 from tests.conftest import LONG
 from tests.github.virtual import REPOSITORY_NAME, ActionHarness
 from tests.promises.every_action_under_every_fault_harness import CASES, LABEL, TROUBLES

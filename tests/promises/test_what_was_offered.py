@@ -20,6 +20,9 @@ import pytest
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
+from bot.app.lifecycle import Running
+from bot.app.operations import OPERATIONS
+from bot.basics.vocabulary import StateHash
 from bot.cli import main
 from bot.cli.main import ecos
 from bot.cluster.mesh.mesh import PROTOCOL_VERSION
@@ -35,15 +38,12 @@ from bot.log import schema
 from bot.messaging.events import store
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, list_event_types
 from bot.messaging.jsonrpc import METHOD_NOT_FOUND
-from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
-from bot.replica_lifecycle import Running
 from bot.runner.agents import profile_keys
 from bot.runner.agents import profiles as runner_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.state.fold.evolve import FOLD_VERSION
-from bot.vocabulary import StateHash
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.data_folders import OWN_DATA
 from tests.end_to_end.demo.demo_of_pbft_harness import FIELDS as FIELDS_WITH_PBFT

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.link import Provenance

@@ -14,9 +14,9 @@ import httpx
 from mcp import ClientSession
 from mcp.client.streamable_http import streamable_http_client
 
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import Duration
 from bot.cli.client import local_bot
-from bot.replica_lifecycle import Running
-from bot.vocabulary import Duration
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
 from tests.programs import find_free_ports

@@ -8,15 +8,15 @@ from starlette.routing import compile_path
 
 from bot.dashboard.page import Page
 from bot.dashboard.web import list_all_pages
-from bot.features.claims.teams.model import AssignTasks, ProfileChange
-from bot.features.claims.teams.offers import OFFERS
-from bot.features.claims.tools import arguments as tools
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.runs import arguments as runs
-from bot.features.sessions.tools import arguments as session_tools
+from bot.features.agents.claims.offers import OFFERS
+from bot.features.agents.sessions.tools import arguments as session_tools
+from bot.features.agents.teams.model import AssignTasks, ProfileChange
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from tests.features.claims.harness import AgentHarness, build_grant
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
+from tests.features.agents.claims.harness import AgentHarness, build_grant
 from tests.replica.harness import parse_issue_name
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"

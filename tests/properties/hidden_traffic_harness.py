@@ -5,10 +5,10 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, Visibility
 from bot.github.limits import RateLimits
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START
 from tests.properties.who_may_know_harness import (
     HIDDEN,

@@ -8,11 +8,11 @@ import json
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import Permission, Visibility
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
-from bot.vocabulary import Permission, Visibility
 from tests.replica.harness import build_seeded_store
 
 PEOPLE = ("nora", "rita", "tom", "wim", "max", "anna", "renobot")

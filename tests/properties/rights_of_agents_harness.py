@@ -9,26 +9,26 @@ from typing import Any
 
 from bot.api.arguments import Arguments, StatusArguments
 from bot.api.operation import Operation, OperationEffect
-from bot.errors import UserMistake
-from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.teams.model import AssignTasks, ProfileChange
-from bot.features.claims.tools import arguments as tools
-from bot.features.links.handlers import LinkCalled
-from bot.features.links.operations import LINK, Link
-from bot.features.runs import arguments as runs
-from bot.features.runs.facts import StartCalled
-from bot.features.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
-from bot.features.sessions.tools import arguments as session_tools
+from bot.app.operations import TOOLS
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Permission, Relation, Visibility
+from bot.features.agents.claims.inbounds import WorkCalled
+from bot.features.agents.runs.facts import StartCalled
+from bot.features.agents.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
+from bot.features.agents.sessions.tools import arguments as session_tools
+from bot.features.agents.teams.model import AssignTasks, ProfileChange
+from bot.features.plans.links.handlers import LinkCalled
+from bot.features.plans.links.operations import LINK, Link
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.formats import format_timestamp
-from bot.operations import TOOLS
 from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from bot.record.payload import Received
 from bot.record.plain import to_plain
 from bot.record.policy import Agent
-from bot.vocabulary import Permission, Relation, Visibility
-from tests.features.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
+from tests.features.agents.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 

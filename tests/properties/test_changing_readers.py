@@ -4,7 +4,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from tests.features.readers.account import (
+from tests.features.upkeep.readers.account import (
     COLLABORATOR_REFRESH_MS,
     PLAN,
     TITLE,

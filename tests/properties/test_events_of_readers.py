@@ -4,14 +4,14 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.record import EventRecord
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import ApiTokenGrant
 from bot.record.link import Link
 from bot.state.model import State
-from bot.vocabulary import IssueId, Relation, RepoId
 from tests.messaging.heard import make_user_grant, parse_events, request_events
 from tests.properties.hidden_traffic_harness import (
     DOINGS,

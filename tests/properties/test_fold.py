@@ -8,7 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from immutables import Map
 
-from bot.features.native.facts import MirrorEnded
+from bot.basics.vocabulary import CommentId, Index, Instant, Permission, UserId
+from bot.features.plans.native.facts import MirrorEnded
 from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAspect, make_action_id
 from bot.record.detail import Details
 from bot.record.entry import CommittedEntry
@@ -22,7 +23,6 @@ from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import STATE_TABLE_NAMES, LinkRecord, State
 from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.state.slice import build_slice
-from bot.vocabulary import CommentId, Index, Instant, Permission, UserId
 from tests.state.logs import (
     ITEMS,
     KEYS,

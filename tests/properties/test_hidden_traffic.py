@@ -17,13 +17,13 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.features.labels import blocked_label as labels
+from bot.basics.vocabulary import Visibility
+from bot.features.plans.labels import blocked_label as labels
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs import visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
-from bot.vocabulary import Visibility
 from tests.lab.sandbox.client import START
 from tests.properties.hidden_traffic_harness import (
     DOINGS,

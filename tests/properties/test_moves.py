@@ -8,13 +8,13 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import IssueId, RepoName, Visibility
 from bot.github.writes import clean_up
 from bot.github.writes.own_comments import DeletedComments
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.state.fold import transfers
-from bot.vocabulary import IssueId, RepoName, Visibility
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 
 pytestmark = pytest.mark.slow

@@ -14,16 +14,16 @@ from typing import Any
 import pytest
 
 from bot.api.arguments import Arguments, JsonObject
-from bot.features.claims import activity, rules
-from bot.features.claims.facts import ClaimRenewed
-from bot.features.claims.tools import arguments as tools
+from bot.features.agents.claims import activity, rules
+from bot.features.agents.claims.facts import ClaimRenewed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.replica import Replica
+from bot.replica.assembly import Replica
+from bot.runner_api import agent_tools as tools
 from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
-from tests.features.claims.group import GroupHarness
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.claims.group import GroupHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
 from tests.properties.claim_model import Call, IssueModel, UserAction, advance_time, list_possible_states
 from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
 from tests.replica.harness import parse_issue_name

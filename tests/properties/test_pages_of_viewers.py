@@ -18,6 +18,8 @@ from urllib.parse import urldefrag, urljoin
 import pytest
 
 from bot.api.arguments import Arguments
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import DAY, Instant, Permission, RepoName
 from bot.dashboard import actions, plan, viewers
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.graphs.ecosystem import DependencyMap
@@ -27,19 +29,17 @@ from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, m
 from bot.dashboard.runs import pages as runs
 from bot.dashboard.visible_state import filter_visible_state
 from bot.dashboard.web import Dashboard, list_all_pages
-from bot.errors import UserMistake
-from bot.features.claims.tools import arguments as tools
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.sessions.tools import arguments as session_tools
+from bot.features.agents.sessions.tools import arguments as session_tools
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.record import EventRecord
 from bot.record.policy import Agent
-from bot.vocabulary import DAY, Instant, Permission, RepoName
+from bot.runner_api import agent_tools as tools
 from tests.conftest import LONG
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
-from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness
 from tests.properties.all_pages import (
     CHORE,
     OTHER,
@@ -306,7 +306,7 @@ def parted(seed: int) -> tuple[World, World]:
 @pytest.fixture(autouse=True)
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(activity, "EVENTS_PER_PAGE", 15)
-    monkeypatch.setattr("bot.features.sessions.yjs.service.PRESENCE_SECONDS", DAY)  # by the real clock
+    monkeypatch.setattr("bot.features.agents.sessions.yjs.service.PRESENCE_SECONDS", DAY)  # by the real clock
 
 
 @pytest.mark.parametrize("seed", range(8 if LONG else 1))

@@ -10,15 +10,15 @@ from random import Random
 import pytest
 
 from bot.api.arguments import Arguments
-from bot.features.claims.repairs import rules
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.pull_report import add_pull_report_to_context
+from bot.basics.vocabulary import DAY
+from bot.features.agents.claims.of_repairs import rules
+from bot.features.agents.tools.pull_report import add_pull_report_to_context
 from bot.lab.sandbox import acts
+from bot.runner_api import agent_tools as tools
 from bot.state.feature_tables.repairs import REPAIRS
-from bot.vocabulary import DAY
 from tests.conftest import LONG
-from tests.features.claims.group import GroupHarness
-from tests.features.claims.repairs.repair_harness import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
+from tests.features.agents.claims.group import GroupHarness
+from tests.features.agents.repairs.repair_harness import ISSUE, OPEN_PULL_ACT, PULL, RepairHarness
 from tests.properties.claim_model import UNKNOWN_TOKEN, Call
 from tests.properties.one_holder_harness import AGENTS, GAPS, ModelMismatch
 from tests.properties.rights_of_agents_harness import CASES, PropertyViolated, World
@@ -230,7 +230,7 @@ def test_answers_to_an_agent_do_not_depend_on_repairs_in_a_hidden_repository(see
 @pytest.mark.long
 def test_comparison_of_agent_answers_detects_a_planted_leak_of_a_hidden_repair(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "bot.features.claims.tools.context.add_pull_report_to_context",
+        "bot.features.agents.tools.context.add_pull_report_to_context",
         lambda result, caller, _, *rest: add_pull_report_to_context(
             result, replace(caller, sees=caller.state.repositories), max(REPAIRS.of(caller.state)), *rest
         ),

@@ -13,15 +13,15 @@ import pytest
 
 from bot.api import handlers
 from bot.api.caller import Caller
-from bot.errors import UserMistake
-from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.teams import offers, team_input
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools import backlog, inbox
-from bot.features.claims.tools import service as claim_tools
-from bot.features.links import handlers as meanings
-from bot.features.runs import arguments as runs
-from bot.features.sessions.tools import service
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import DAY
+from bot.features.agents.claims import offers
+from bot.features.agents.claims.inbounds import WorkCalled
+from bot.features.agents.sessions.tools import service
+from bot.features.agents.teams import team_input
+from bot.features.agents.tools import backlog, inbox
+from bot.features.agents.tools import service as claim_tools
+from bot.features.plans.links import handlers as meanings
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
@@ -29,14 +29,15 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import ApiTokenGrant
 from bot.record.payload import Received
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
 from bot.state.feature_tables import claims
-from bot.vocabulary import DAY
 from bot.work.board import StatusBoard
 from bot.work.status import build_work_for_readers
 from tests.choice import mark_long_except
 from tests.conftest import LONG
-from tests.features.claims.group import GroupHarness
-from tests.features.claims.harness import MINUTE, AgentHarness, find_operation
+from tests.features.agents.claims.group import GroupHarness
+from tests.features.agents.claims.harness import MINUTE, AgentHarness, find_operation
 from tests.properties.rights_of_agents_harness import ASKED, CASES, CHORE, PLAN, ROUNDS, PropertyViolated, World
 
 pytestmark = pytest.mark.slow

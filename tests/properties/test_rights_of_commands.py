@@ -8,14 +8,14 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.features.links.texts import LinkConfirmed
+from bot.basics.vocabulary import CommentId, Instant
+from bot.features.plans.links.texts import LinkConfirmed
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.inputs import situation
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided
-from bot.vocabulary import CommentId, Instant
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store
 
 pytestmark = pytest.mark.slow

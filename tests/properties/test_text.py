@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from bot.commands.catalogue import format_canonical_command, list_command_specs
 from bot.commands.command import Command, CommandMistake, Help, StatusCommand, Why
 from bot.commands.parser import parse_commands
-from bot.features.links.commands import Link, Unlink
+from bot.features.plans.links.commands import Link, Unlink
 from bot.text.entries import OutlineEntryKind
 from bot.text.links import MAX_EVIDENCE_CHARS
 from bot.text.markdown.inline import InlineKind

@@ -8,20 +8,20 @@ from xml.etree import ElementTree as ET
 import pytest
 from pycrdt import Doc, Text
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Language
 from bot.dashboard import render
 from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.pages.masters import PLAN_VIEWS
 from bot.dashboard.web import list_all_pages
-from bot.features.plan_finder.facts import FileList, PlanFilesListed
-from bot.features.sessions.yjs.update import decode_update
-from bot.frozen import replace
+from bot.features.agents.sessions.yjs.update import decode_update
+from bot.features.upkeep.plan_finder.facts import FileList, PlanFilesListed
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
 from bot.state.feature_tables.claims import CLAIMS, ClaimHolder
-from bot.vocabulary import IssueId, Language
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.properties.all_pages import (
     CHORE,
     PLAN,

@@ -10,6 +10,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.refusal import Refusal
@@ -17,7 +18,6 @@ from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs import command_answer, name_lookup, visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
-from bot.vocabulary import Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START
 from tests.properties.who_may_know_harness import (
     HIDDEN,

@@ -10,10 +10,10 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, CommentId, Permission, RepoName, Visibility
 from bot.github.writes.marker import strip_marker as without_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, CommentId, Permission, RepoName, Visibility
 from tests.properties.lattice import (
     BOT,
     DEPENDS,

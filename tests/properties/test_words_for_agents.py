@@ -16,23 +16,23 @@ import pytest
 
 from bot.api import attributed_text, comments
 from bot.api.arguments import Arguments
-from bot.errors import UserMistake
-from bot.features.approvals import facts as approval_facts
-from bot.features.claims.repairs import evidence
-from bot.features.claims.tools import arguments as tools
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import PREVIEW
-from bot.features.sessions.tools import view
+from bot.app.operations import TOOLS
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Permission
+from bot.features.agents.approvals import facts as approval_facts
+from bot.features.agents.repairs import evidence
+from bot.features.agents.runs.operations import PREVIEW
+from bot.features.agents.sessions.tools import view
 from bot.lab.sandbox import acts
 from bot.messaging.events.formats import format_timestamp
-from bot.operations import TOOLS
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
 from bot.state.feature_tables import approvals
 from bot.state.fold import facts
 from bot.text.hidden_text import QUOTE_MARK
-from bot.vocabulary import CommentId, Permission
 from tests.conftest import LONG
-from tests.features.claims.agent_rules_harness import LABEL, STRICT, harness_with, wait_for_poll
-from tests.features.claims.harness import build_grant
+from tests.features.agents.claims.agent_rules_harness import LABEL, STRICT, harness_with, wait_for_poll
+from tests.features.agents.claims.harness import build_grant
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

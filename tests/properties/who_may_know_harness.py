@@ -6,11 +6,11 @@ from types import ModuleType
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
 from bot.lab.sandbox.model.store import Store
 from bot.record.policy import Policy
-from bot.vocabulary import RepoName, Visibility
 from tests.replica.harness import build_seeded_store
 
 HIDDEN = RepoName("gerivdb", "Vault")

@@ -11,7 +11,7 @@ from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from hypothesis import strategies as st
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.record.action import Action, Actions
 from bot.record.detail import Details, FeatureDetail
 from bot.record.fact import Fact

@@ -15,10 +15,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from bot.errors import BrokenInvariant
-from bot.features.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
-from bot.features.native.facts import MirrorEnded
-from bot.features.rollup.pin import PinEnd, PinEnded
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
+from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
+from bot.features.plans.native.facts import MirrorEnded
+from bot.features.plans.rollup.pin import PinEnd, PinEnded
 from bot.record import codec, upcasters
 from bot.record import kind as kinds
 from bot.record.action import React, Reaction
@@ -31,7 +32,6 @@ from bot.record.link import MirrorEnd
 from bot.record.observed import DecisionObservations, MissingAppPermissions, RelationPresenceSeen
 from bot.record.payload import Decided, Parked, Payload, TermStarted
 from bot.record.text import Place
-from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from tests.record.nouns import EXTENSIBLE_BASES, RECORD_TYPES, build_filled_value, build_value_strategy
 
 GOLDEN = Path(__file__).parent / "golden"
@@ -39,7 +39,7 @@ ROOT = Path(__file__).parents[2]
 READ_AND_WRITE = """
 import sys
 from pathlib import Path
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.record import codec
 
 register_features()

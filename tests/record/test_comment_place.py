@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import BrokenInvariant, NewerLedger
+from bot.basics.errors import BrokenInvariant, NewerLedger
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.record import codec
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
 from bot.record.partial import CommentPlace, decode_comment_place
 from bot.record.payload import Parked, Payload, Received
 from bot.state.fold.evolve import fold_entries_up_to
-from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import build_filled_value
 
 WRITTEN: CommentWritten = build_filled_value(CommentWritten)

@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 from hypothesis import given, settings
 
-from bot.errors import BrokenInvariant, NewerLedger
+from bot.basics.errors import BrokenInvariant, NewerLedger
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.record import codec
 from bot.record.detail import Details
 from bot.record.observed import DecisionObservations
 from bot.record.partial import decode_partial_decision
 from bot.record.payload import Decided
 from bot.state.fold.evolve import fold_entries_up_to
-from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import build_filled_value, build_value_strategy
 
 GOLDEN = Path(__file__).parent / "golden"

@@ -2,8 +2,8 @@
 
 from hashlib import sha256
 
+from bot.basics.vocabulary import Instant
 from bot.record.text import SALT_BYTES, make_salt, make_salted_text
-from bot.vocabulary import Instant
 
 
 def test_text_id_is_the_salt_followed_by_the_sha256_of_salt_and_content() -> None:

@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
+from bot.basics.vocabulary import CommentId, IssueId, IssueRef, RepoName
 from bot.config.document import Entry
 from bot.config.policy import parse_policy
 from bot.github.writes.marker import strip_marker
@@ -21,7 +22,6 @@ from bot.lab.sandbox.stories.story import LAST, parse_story
 from bot.lab.sandbox.wire import Observer, Webhook
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
-from bot.vocabulary import CommentId, IssueId, IssueRef, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.virtual import SimulationSettings, VirtualReplica
 from tests.webhooks.deliveries import sign

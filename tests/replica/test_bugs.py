@@ -2,10 +2,10 @@
 
 import pytest
 
-from bot.features.checks import follow_up
-from bot.features.config_files.watcher import ConfigFileWatcher
-from bot.features.drafts.writers import master_progress
-from bot.features.rollup import write_planning
+from bot.features.plans.drafts.writers import master_progress
+from bot.features.plans.rollup import write_planning
+from bot.features.pulls.checks import follow_up
+from bot.features.upkeep.config_files.watcher import ConfigFileWatcher
 from bot.orchestrator.inputs import text_parsing
 from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.harness import ReplicaHarness, build_test_policy

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import DAY, HOUR
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DEFAULT_DAY_BUDGET as DAY_BUDGET
@@ -9,8 +10,7 @@ from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule, Time
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.record.payload import Done
-from bot.vocabulary import DAY, HOUR
-from tests.features.drafts.drafts_harness import DOCS, start_with_plan
+from tests.features.plans.drafts.drafts_harness import DOCS, start_with_plan
 from tests.orchestrator.sync.missed_harness import comment_and_lose_webhook
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings

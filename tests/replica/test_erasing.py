@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.admin.erase import list_texts_to_erase
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
@@ -15,10 +16,9 @@ from bot.record.payload import TextsErased
 from bot.record.text import Place
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.snapshot import compute_state_hash, serialize_state
-from bot.vocabulary import RepoName
 from tests.choice import mark_long_except
 from tests.conftest import LONG
-from tests.features.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
+from tests.features.plans.drafts.drafts_harness import DOCS, start_with_plan, start_with_proposal
 from tests.replica.erasing_harness import list_stored_texts
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import FakeCrew, SimulationSettings, draft_without_steps

@@ -4,7 +4,8 @@ from collections import Counter
 
 import pytest
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.writes.task import WriteResult, WriteTask
 from bot.lab.sandbox import acts
 from bot.log.errors import Stopped
@@ -20,7 +21,6 @@ from bot.record.action import ActionId, RefreshItemAspect, Reply
 from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
 from bot.state.fold import evolve, outbox
-from bot.vocabulary import Duration, Instant
 from tests.orchestrator.decide.commit_harness import count_uncommitted_decisions
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 from tests.replica.virtual import SimulationSettings

@@ -5,6 +5,7 @@ A failure names its seed: ``pytest tests/replica/test_random.py -k 'seed-17'``.
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Duration, Visibility
 from bot.github.writes.marker import build_reply_marker, find_marker, is_roll_up_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
@@ -18,7 +19,6 @@ from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
 from bot.text.section import strip_sections
-from bot.vocabulary import CommentId, Duration, Visibility
 from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, parse_issue_name

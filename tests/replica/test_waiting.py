@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
-from bot.vocabulary import HOUR
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
 

@@ -14,9 +14,10 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Self
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
-from bot.errors import UserMistake
 from bot.github.limits import RateLimits as Allowance
 from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.authorship import AuthorshipResolver
@@ -48,10 +49,9 @@ from bot.record.message import Message
 from bot.record.payload import Payload, Received
 from bot.record.policy import Policy
 from bot.record.text import Text
-from bot.replica import DEDUPLICATED_KINDS, App, Replica
+from bot.replica.assembly import DEDUPLICATED_KINDS, App, Replica
 from bot.state.model import State
 from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
-from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import WebhookSettings
 from tests.lab.sandbox.client import app_jwt
 

@@ -1,7 +1,7 @@
 """Starts a joint run in a lab with real git, and reads its branches."""
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.features.agents.runs.operations import TOGETHER
+from bot.runner_api import runs
 
 OWN_FILE = 'echo "$ECOS_ITEM" >> "issue-${ECOS_ITEM##*#}.txt"'
 

@@ -10,12 +10,11 @@ from pathlib import Path
 import pytest
 
 from bot.api.rpc.caller import BotAddress
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
-from bot.errors import Outage
-from bot.features.runs import arguments as runs
-from bot.features.runs.jobs.arguments import OfferedProfile, TakeJob
-from bot.features.runs.operations import ENROLL, NEXT
+from bot.features.agents.runs.operations import ENROLL, NEXT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -29,8 +28,9 @@ from bot.runner.jobs.loop import JobLoop
 from bot.runner.jobs.offers import ALL_KINDS, offer_profile
 from bot.runner.parts import RunnerParts
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
+from bot.runner_api.jobs import OfferedProfile, TakeJob
 from bot.toolchains.project_command import ProjectCommand, place_in_root
-from bot.vocabulary import Duration
 
 CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
 """The policy that lets the repositories ``shop/api`` and ``shop/web`` share their code."""

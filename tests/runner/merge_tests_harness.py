@@ -3,13 +3,13 @@
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from bot.features.merging.arguments import ListMerge
-from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs.released.arguments import OfferMergeTests
-from bot.features.runs.released.operations import OFFER_MERGE_TESTS
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.released.arguments import OfferMergeTests
+from bot.features.agents.runs.released.operations import OFFER_MERGE_TESTS
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.runner.pins.harness import PLAN, PinnedPlan, open_pinned_plan
 from tests.toolchains.kits.kit import Kit, write_files
 

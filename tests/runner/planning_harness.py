@@ -5,13 +5,13 @@ import json
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.plans.drafting import send_to_running_bot
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.attempts import get_profile_account
-from bot.vocabulary import RepoName, Visibility
 from tests.runner.machine import RunnerMachine, open_machine
 
 PLAN = "shop/api#1"

@@ -8,10 +8,10 @@ from asyncio.subprocess import DEVNULL, PIPE
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, TOKEN, USER, Lab
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.cli.conftest import strip_terminal_styles
 from tests.runner.attempts_harness import (
     find_workspace_files,

@@ -4,6 +4,7 @@ import asyncio
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.main import main
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
@@ -12,7 +13,6 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import claim, judge
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.git.workspace import Workspace
-from bot.vocabulary import RepoName
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

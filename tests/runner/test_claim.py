@@ -7,8 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.errors import Outage
-from bot.features.runs.arguments import BeatResult, EndResult, PushedWork, RunnerJob
+from bot.basics.errors import Outage
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
@@ -18,6 +17,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.folder import Folder, SavedAttempt
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner_api.runs import BeatResult, EndResult, PushedWork, RunnerJob
 
 pytestmark = pytest.mark.anyio
 ITEM = "acme/api#1"

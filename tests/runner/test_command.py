@@ -10,9 +10,9 @@ from unittest.mock import AsyncMock
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.main import main
 from bot.cli.plans.planning_agent import check_planning_agent
-from bot.errors import Misconfigured
 from bot.runner.agents.log import ProgramLog
 from bot.runner.folder import Folder
 

@@ -5,10 +5,10 @@ from hashlib import sha256
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.github.port import GitHubAnswer
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.toolchains.proposals.selection import CommandList
-from bot.vocabulary import RepoName
 
 pytestmark = pytest.mark.anyio
 

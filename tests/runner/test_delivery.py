@@ -7,7 +7,7 @@ from typing import Any, cast
 import pytest
 from msgspec import structs
 
-from bot.features.runs.arguments import JointBranchTarget, RunnerJob
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
@@ -20,7 +20,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.publishing import delivery
 from bot.runner.publishing.delivery import WorkEvidence, build_commit_message, open_or_update_pull
 from bot.runner.publishing.joint_description import JoinedIssues
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api.runs import JointBranchTarget, RunnerJob
 from tests.runner.agents.jobs import build_agent_job
 from tests.runner.scripted.repository import returning
 

@@ -5,19 +5,19 @@ import json
 
 import pytest
 
-from bot.errors import Misconfigured
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
-from bot.features.merging.arguments import ListMerge
-from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs.drop_arguments import DropIssue, FollowDrop
-from bot.features.runs.operations import DROP, FOLLOW_DROP
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import DROP, FOLLOW_DROP
+from bot.features.agents.tools.operations import ADD_AGENT
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.runner_api.agent_tools import AgentRow
+from bot.runner_api.drops import DropIssue, FollowDrop
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import run_git_command
 from tests.runner.joining_harness import (

@@ -4,11 +4,11 @@ from contextlib import nullcontext
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.agents import run
-from bot.errors import Misconfigured
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import SET
+from bot.features.agents.runs.operations import SET
 from bot.lab.runs.lab import PROFILE
+from bot.runner_api import runs
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

@@ -11,14 +11,14 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.features.runs.limits import list_running_bookings
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.limits import list_running_bookings
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.system.child_process import ChildProcess
-from bot.vocabulary import RepoName
 from tests.runner.agents.jobs import is_running
 from tests.runner.attempts_harness import (
     find_workspace_files,
@@ -215,7 +215,7 @@ async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> 
 @pytest.mark.long
 @run_test_in_lab
 async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(lab: Lab) -> None:
-    with patch("bot.features.runs.service.starting.is_standing_back", return_value=True):
+    with patch("bot.features.agents.runs.service.starting.is_standing_back", return_value=True):
         code, said = await run_with_lab_profile(lab, "--once")
 
     assert (code, "`ecos takeover`" in said) == (1, True)

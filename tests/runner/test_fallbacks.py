@@ -5,8 +5,8 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from bot.errors import Misconfigured, UserMistake
-from bot.features.runs.arguments import Next
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
@@ -17,7 +17,7 @@ from bot.runner.fallbacks import FallbackRequests
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.recorded import load_recorded_profile
-from bot.vocabulary import RepoName
+from bot.runner_api.runs import Next
 from tests.runner.machine import open_machine
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND
 

@@ -7,14 +7,14 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DAY, Instant, IssueRef, RepoName
 from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.runner.github import sender as runner_github
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.system.network import proxies
-from bot.vocabulary import DAY, Instant, IssueRef, RepoName
 from tests.github.tiny_server import ReceivedRequest, Say, TinyServer
 
 pytestmark = pytest.mark.anyio

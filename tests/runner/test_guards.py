@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 from msgspec import structs
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.limits import list_running_bookings
-from bot.features.runs.operations import BEAT, LIST, SET
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -17,8 +17,8 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import claim
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import RepoName
 from tests.runner.machine import RunnerMachine
 
 pytestmark = pytest.mark.anyio

@@ -8,12 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Misconfigured
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
-from bot.features.runs.service import interruptions
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import IssueRef, RepoName
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.agents.runs.service import interruptions
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -24,11 +23,12 @@ from bot.runner.git.push_errors import PullClosed
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequest, PullRequestClient
 from bot.runner.publishing.description import Report, add_issue_section
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import AgentRow
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import IssueRef, RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command
 from tests.runner.joining_harness import (

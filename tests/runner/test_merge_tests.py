@@ -7,16 +7,13 @@ import json
 import pytest
 from msgspec.structs import replace
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.plans.merge import _report_merge_result
-from bot.errors import Misconfigured, UserMistake
-from bot.features.merging.arguments import ListMerge
-from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs import arguments as runs
-from bot.features.runs.jobs.arguments import JobOrder, LeasedJob
-from bot.features.runs.merge_test_arguments import PullHead, ReportedFiles, ReportMergeTest
-from bot.features.runs.released.arguments import ListChores, OfferMergeTests
-from bot.features.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
+from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
+from bot.features.agents.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestOffer
@@ -26,6 +23,9 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
+from bot.runner_api.jobs import JobOrder, LeasedJob
+from bot.runner_api.merge_tests import PullHead, ReportedFiles, ReportMergeTest
 from bot.toolchains.project_command import place_in_root
 from tests.end_to_end.process import ecos
 from tests.runner.merge_tests_harness import RENAMED, Morning, open_morning

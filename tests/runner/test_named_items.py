@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import OWNER, USER
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.runner.planning_harness import PLAN_TEXT, build_answer, open_planner
 
 

@@ -5,12 +5,12 @@ from functools import partial
 from types import SimpleNamespace
 
 from bot.cli.agents.run_request import request_work
-from bot.features.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.github.pulls import PullRequestClient
-from tests.features.runs.requests_harness import LABEL, STRICT
-from tests.features.runs.run_harness import start_polling
+from bot.runner_api import runs
+from tests.features.agents.runs.requests_harness import LABEL, STRICT
+from tests.features.agents.runs.run_harness import start_polling
 from tests.replica.harness import parse_issue_name
 from tests.runner.request_harness import FakeTerminalInput
 

@@ -5,11 +5,11 @@ import json
 import anyio
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
-from bot.vocabulary import RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

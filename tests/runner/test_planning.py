@@ -10,14 +10,11 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
-from bot.features.runs import arguments as runs
-from bot.features.runs.jobs.arguments import OfferedProfile, ReportJob, TakeJob
-from bot.features.runs.limits import build_budget
-from bot.features.runs.operations import LIST, REPORT_JOB, SET, TAKE_JOB
-from bot.features.runs.released.arguments import ReportReading, TakeReading
-from bot.features.runs.released.operations import REPORT_READING, TAKE_READING
+from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.operations import LIST, REPORT_JOB, SET, TAKE_JOB
+from bot.features.agents.runs.released.arguments import ReportReading, TakeReading
+from bot.features.agents.runs.released.operations import REPORT_READING, TAKE_READING
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.readings import InputFile
@@ -25,6 +22,9 @@ from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.jobs.local import LocalProfiles
 from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import AgentRow
+from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap

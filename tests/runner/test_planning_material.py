@@ -3,7 +3,7 @@
 import pytest
 
 from bot.cli.plans.local_neighbours import collect_neighbours
-from bot.features.split.code.quotes import PrivateCodeDetector, find_shared_phrases
+from bot.features.agents.split.code.quotes import PrivateCodeDetector, find_shared_phrases
 from bot.record.readings import InputFile, ReadingJob
 from bot.runner.folder import Folder
 from bot.runner.reading.attachments import Attachments, load_attachments, save_attachments

@@ -7,14 +7,14 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import NEXT
+from bot.features.agents.runs.operations import NEXT
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
+from bot.runner_api import runs
 from bot.system import file_changes
 from bot.toolchains.project_command import place_in_root
 

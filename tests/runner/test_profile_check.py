@@ -8,11 +8,11 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Permission, RepoName
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.profiles.check import check_agent, check_push_access
-from bot.vocabulary import Permission, RepoName
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long

@@ -7,16 +7,16 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.errors import Outage, UserMistake
-from bot.features.runs.arguments import ProfileLimits
-from bot.features.runs.jobs.arguments import JobOrder, LeasedJob, ReportResult
-from bot.features.runs.reviews.arguments import ReviewAllowance
+from bot.basics.errors import Outage, UserMistake
 from bot.record.draft import CrewFault
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing import booking
 from bot.runner.jobs import session
 from bot.runner.reading.agent import ReadingAgent
+from bot.runner_api.jobs import JobOrder, LeasedJob, ReportResult
+from bot.runner_api.reviews import ReviewAllowance
+from bot.runner_api.runs import ProfileLimits
 
 pytestmark = pytest.mark.anyio
 LAUNCH_JOB = LaunchJob(AgentLaunchProfile("coder"), "acme/api", Path(), Path(), Path(), Path(), {})

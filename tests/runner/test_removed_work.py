@@ -6,15 +6,15 @@ from dataclasses import dataclass
 
 import pytest
 
-from bot.features.merging.arguments import ListMerge
-from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
+from bot.runner_api import runs
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.removed_work import list_removed_issues
-from bot.vocabulary import RepoName
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import RunnerMachine, open_machine
 

@@ -5,11 +5,11 @@ from functools import partial
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.cli.agents.run_request import describe_questions, request_work
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import INSPECT, PREVIEW
+from bot.features.agents.runs.operations import INSPECT, PREVIEW
 from bot.lab.runs.lab import PROFILE, shop
-from bot.vocabulary import Permission
+from bot.runner_api import runs
 from tests.runner import machine as machines
 from tests.runner.request_harness import FakeTerminalInput
 

@@ -5,19 +5,19 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import Language, RepoName, Visibility
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
 from bot.cli.up.agent import parse_agent_choice
 from bot.dashboard.starting.command_rows import list_repository_rows
-from bot.errors import Misconfigured, UserMistake
-from bot.features.preflight.report import PlannedAgent, PlannedCommands, Preflight
-from bot.features.preflight.texts import describe_settings
-from bot.features.runs.arguments import Next, ProfileLimits
+from bot.features.oversight.preflight.texts import describe_settings
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.slots import AgentRunner
-from bot.vocabulary import Language, RepoName, Visibility
+from bot.runner_api.preflight import PlannedAgent, PlannedCommands, Preflight
+from bot.runner_api.runs import Next, ProfileLimits
 from tests.runner.machine import open_machine
 
 

@@ -10,12 +10,12 @@ import pytest
 
 from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.cli.output.redaction import SecretRedactor
-from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
 from bot.runner.agents.log import ProgramLog
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import Folder
+from bot.runner_api.agent_tools import Ask
 from tests.runner.agents.jobs import TOKEN, add_environment_variables, build_agent_job, build_python_command
 
 LONG = "madeup4471902356q"

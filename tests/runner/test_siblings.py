@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
-from bot.errors import Misconfigured
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import SIBLINGS
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName, Visibility
+from bot.features.agents.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.launch import LaunchJob
@@ -16,7 +16,7 @@ from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
-from bot.vocabulary import RepoName, Visibility
+from bot.runner_api import runs
 from tests.choice import mark_long_except
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

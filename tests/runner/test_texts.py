@@ -6,7 +6,7 @@ import pytest
 from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.vocabulary import Relation
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner.publishing.description import (
@@ -16,11 +16,11 @@ from bot.runner.publishing.description import (
     render_update_comment,
 )
 from bot.runner.publishing.names import render_commit_subject, render_pull_title
+from bot.runner_api.runs import RunnerJob
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import Relation
 
 
 def job(title: str = "", language: str = "en") -> RunnerJob:

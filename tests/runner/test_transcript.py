@@ -4,10 +4,10 @@ import asyncio
 
 import pytest
 
+from bot.basics.vocabulary import IssueId, RepoName
 from bot.config.folder import get_agent_output_path
-from bot.features.runs.service.transcript_store import TranscriptLimits, TranscriptStore
+from bot.features.agents.runs.service.transcript_store import TranscriptLimits, TranscriptStore
 from bot.lab.runs.lab import shop
-from bot.vocabulary import IssueId, RepoName
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

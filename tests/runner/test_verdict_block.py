@@ -1,12 +1,12 @@
 """How a verdict is written into the description of a pull request."""
 
-from bot.features.runs.verdicts.markdown import render_remarks
-from bot.features.runs.verdicts.rule import Verdict, VerdictCause
-from bot.features.runs.verdicts.wording import Remark, WordedReason, WordedVerdict
+from bot.basics.vocabulary import Language
+from bot.findings.markdown import render_remarks
+from bot.findings.of_commits import Verdict, VerdictCause
+from bot.findings.wording import Remark, WordedReason, WordedVerdict
 from bot.runner.publishing import verdict_block
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.text.disarm import disarm_words
-from bot.vocabulary import Language
 
 ENGLISH = Language("en")
 CLEAR = WordedVerdict(Verdict.NOTHING_FOUND, "Nothing found", ())

@@ -6,11 +6,11 @@ import sys
 
 import pytest
 
-from bot.features.runs.released.arguments import ListChores
-from bot.features.runs.released.operations import CHORES
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.released.arguments import ListChores
+from bot.features.agents.runs.released.operations import CHORES
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.runner.joining_harness import get_pull, plan_together
 from tests.runner.machine import open_machine
 

@@ -6,18 +6,18 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.errors import UserMistake
 from bot.cli.plans.workflow_approval import approve_workflows_or_draft
 from bot.config.installation import IN_AGENT_RUN_VARIABLE
-from bot.errors import UserMistake
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import APPROVE_WORKFLOWS, LIST, LIST_WORKFLOWS
-from bot.features.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
+from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST, LIST_WORKFLOWS
+from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import TOKEN, shop
 from bot.runner.attempt.held_workflows import hold_workflows
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import AgentRow
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS, digest_exact_diff
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace

@@ -5,8 +5,8 @@ fold version.
 import json
 from pathlib import Path
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.record.entry import CommittedEntry, Entry
-from bot.vocabulary import Index, Instant, Term
 
 GOLDEN_FOLDER = Path(__file__).parent / "golden"
 STATE_HASHES: dict[str, str] = json.loads((GOLDEN_FOLDER / "hashes.json").read_text("utf-8"))

@@ -1,6 +1,17 @@
 """Builds a small state by hand, so that a pure rule can be tested without a log or a replica."""
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import (
+    DAY,
+    HOUR,
+    InstallationId,
+    IssueId,
+    ItemKind,
+    ItemState,
+    Permission,
+    RepoName,
+    Visibility,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import Details
 from bot.record.link import Link, LinkAddedByCommand, Provenance
@@ -8,7 +19,6 @@ from bot.record.observed import AppIdentitySeen, DecisionObservations, Permissio
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
 from bot.state.model import Absence, Account, Repository, State
-from bot.vocabulary import DAY, HOUR, InstallationId, IssueId, ItemKind, ItemState, Permission, RepoName, Visibility
 
 TODAY = 20_000
 NOW = TODAY * DAY + HOUR

@@ -8,9 +8,30 @@ from dataclasses import dataclass, field, replace
 
 from hypothesis import strategies as st
 
-from bot.features.ci.results import RunsOutdated
-from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
-from bot.features.native.facts import MirrorEnded, MirrorLink, NativeObserved, NativeRemoved
+from bot.basics.vocabulary import (
+    FOREVER,
+    AttemptId,
+    CommentId,
+    DeliveryId,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    ItemKind,
+    ItemState,
+    Permission,
+    Relation,
+    ReplicaId,
+    RepoId,
+    RepoName,
+    Term,
+    TextId,
+    UserId,
+    Visibility,
+)
+from bot.features.plans.native.facts import MirrorEnded, MirrorLink, NativeObserved, NativeRemoved
+from bot.features.pulls.ci.results import RunsOutdated
+from bot.features.upkeep.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.record import codec
 from bot.record.action import (
     Action,
@@ -81,27 +102,6 @@ from bot.state.fold import evolve
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import State
 from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
-from bot.vocabulary import (
-    FOREVER,
-    AttemptId,
-    CommentId,
-    DeliveryId,
-    Index,
-    InstallationId,
-    Instant,
-    IssueId,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    ReplicaId,
-    RepoId,
-    RepoName,
-    Term,
-    TextId,
-    UserId,
-    Visibility,
-)
 
 REPOS = (RepoId(1), RepoId(2))
 NAMES = (RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "wazaa"), RepoName("gerivdb", "FLUENCE"))

@@ -7,11 +7,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.features.native.facts import NativeObserved
+from bot.basics.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
+from bot.features.plans.native.facts import NativeObserved
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.cycles import closes_cycle, find_all_cycles, find_cycles, make_successor_function
 from bot.state.views import build_overview
-from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from tests.state.logs import ITEMS, LogBuilder
 
 ANNA = Provenance(UserId(1), "anna", Permission.TRIAGE)

@@ -1,8 +1,8 @@
 """Tests that the text of a deleted comment is queued for erasure from the log's side table."""
 
+from bot.basics.vocabulary import CommentId
 from bot.record.payload import TextsErased
 from bot.record.text import Place
-from bot.vocabulary import CommentId
 from tests.orchestrator.decider import PLAN, Decider
 
 COMMENT = Place(PLAN.repo, PLAN.number, CommentId(5))

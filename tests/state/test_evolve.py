@@ -4,8 +4,21 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import BrokenInvariant
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import (
+    CommentId,
+    Index,
+    InstallationId,
+    Instant,
+    Permission,
+    ReplicaId,
+    RepoId,
+    RepoName,
+    Term,
+    UserId,
+    Visibility,
+)
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import BLOCKED_LABEL, RefreshItemAspect, Reply, WithdrawOwnComment, make_action_id
 from bot.record.entry import CommittedEntry
 from bot.record.fact import (
@@ -21,19 +34,6 @@ from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, Provenanc
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed, Parked, TermStarted, UnparkChoice, Unparked
 from bot.state.fold import evolve
-from bot.vocabulary import (
-    CommentId,
-    Index,
-    InstallationId,
-    Instant,
-    Permission,
-    ReplicaId,
-    RepoId,
-    RepoName,
-    Term,
-    UserId,
-    Visibility,
-)
 from tests.state.golden_log import golden_log
 from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, LogBuilder
 

@@ -6,6 +6,7 @@ owners.
 
 import pytest
 
+from bot.basics.vocabulary import CheckLevel, InstallationId, IssueId, Language, RepoId, RepoName, UserId, Visibility
 from bot.config.document import parse_document
 from bot.config.policy import compute_policy_hash, parse_policy
 from bot.config.repository_file import parse_config_file
@@ -15,7 +16,6 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
 from bot.state.repo_settings import find_master_issues, get_blocked_label, get_check_level, resolve_settings
-from bot.vocabulary import CheckLevel, InstallationId, IssueId, Language, RepoId, RepoName, UserId, Visibility
 from tests.state.logs import LogBuilder
 
 HOME, WAZAA, FLUENCE, SHOP = (

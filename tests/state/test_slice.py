@@ -4,7 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
+from bot.basics.vocabulary import Index, IssueId, Permission, Relation, UserId
+from bot.features.upkeep.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.record.fact import CommandsHandled, Fact, ItemObserved, ItemRemoved, LinkEvidenceStated, PullHeadObserved
 from bot.record.link import (
     Evidence,
@@ -21,7 +22,6 @@ from bot.state import keys
 from bot.state.fold.facts import apply_fact
 from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
 from bot.state.table import find_changed_keys
-from bot.vocabulary import Index, IssueId, Permission, Relation, UserId
 from tests.state.logs import ITEMS, KEYS, START, TEXTS, LogBuilder, facts, random_logs
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)

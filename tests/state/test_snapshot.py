@@ -12,7 +12,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from immutables import Map
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index
 from bot.record import codec
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.entry import CommittedEntry
@@ -21,14 +22,13 @@ from bot.record.payload import Payload
 from bot.state import graph, snapshot
 from bot.state.fold import evolve, facts
 from bot.state.model import STATE_FIELD_NAMES, State
-from bot.vocabulary import Index
 from tests.choice import mark_long_except
 from tests.state.golden_log import STATE_HASHES, golden_log
 from tests.state.logs import LogBuilder, random_logs
 
 LAST = Index(len(golden_log()))
 SAY_HASH = """
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 register_features()
 from bot.state.fold import evolve
 from bot.state import snapshot

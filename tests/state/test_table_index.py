@@ -1,10 +1,10 @@
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember, list_pull_members
 from bot.state.model import State
 from bot.state.table import TransientTable
-from bot.vocabulary import IssueId
 
 PLAN, FIRST, SECOND, PULL = (IssueId(1, number) for number in range(1, 5))
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import CommentId, Index
 from bot.orchestrator.feature import Feature
 from bot.record.fact import ItemRemoved, RepositoryRemoved
 from bot.record.link import Origin
@@ -15,7 +16,6 @@ from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.slice import build_slice
 from bot.state.tables import FEATURE_TABLES, FeatureTable
-from bot.vocabulary import CommentId, Index
 from tests.features.extra_feature import register_extra_feature
 from tests.state.logs import ITEMS, START
 

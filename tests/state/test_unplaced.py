@@ -4,7 +4,8 @@ person edited.
 
 import pytest
 
-from bot.features.drafts.facts import (
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
+from bot.features.plans.drafts.facts import (
     LINK_THEORY_ASPECT,
     DraftApproved,
     DraftAsked,
@@ -18,7 +19,6 @@ from bot.record.link import Provenance
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.pending import WrittenAspect
-from bot.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 PLAN = IssueId(RepoId(1), 29)
 PLACE = (PLAN, LINK_THEORY_ASPECT)

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use, find_newer_target, find_users
-from bot.vocabulary import PinKind
 from tests.state.harness import API, DOCS, WEB, build_state, put_out_of_reach
 
 HEAD = "b" * 40

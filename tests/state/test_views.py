@@ -1,12 +1,6 @@
 """Tests of the status views that people get of the state, mostly with the state of the golden log."""
 
-from bot.record.entry import CommittedEntry
-from bot.record.fact import InstallationObserved
-from bot.record.link import Origin
-from bot.state import views
-from bot.state.fold import evolve
-from bot.state.model import State
-from bot.vocabulary import (
+from bot.basics.vocabulary import (
     CommentId,
     Index,
     InstallationId,
@@ -18,6 +12,12 @@ from bot.vocabulary import (
     RepoName,
     UserId,
 )
+from bot.record.entry import CommittedEntry
+from bot.record.fact import InstallationObserved
+from bot.record.link import Origin
+from bot.state import views
+from bot.state.fold import evolve
+from bot.state.model import State
 from tests.state.golden_log import golden_log
 from tests.state.logs import TEXTS, LogBuilder
 

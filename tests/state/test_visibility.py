@@ -4,7 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import RepoId, RepoName, UserId, Visibility
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
 from bot.state.visibility import (
@@ -14,7 +15,6 @@ from bot.state.visibility import (
     may_readers_know,
     may_show_code,
 )
-from bot.vocabulary import RepoId, RepoName, UserId, Visibility
 from tests.state.harness import (
     API,
     API_NAME,

@@ -1,7 +1,7 @@
 """A sleep of the machine uses none of a model's budget of time."""
 
+from bot.basics.vocabulary import HOUR
 from bot.system.awake_clock import AwakeClock
-from bot.vocabulary import HOUR
 
 
 def test_awake_clock_leaves_out_a_sleep():

@@ -7,9 +7,9 @@ from email.utils import formatdate
 import pytest
 from structlog.testing import capture_logs
 
+from bot.basics.vocabulary import DAY, HOUR, Instant
 from bot.system import checked_clock as checked
 from bot.system.checked_clock import CheckedClock
-from bot.vocabulary import DAY, HOUR, Instant
 
 NOW, WEEK, YEAR = 1_800_000_000_000, 7 * DAY, 365 * DAY
 

@@ -5,12 +5,12 @@ import socket
 import struct
 from select import select
 
+from bot.basics.vocabulary import Instant
 from bot.github.app_auth import BearerToken
 from bot.github.client import HttpGitHub
 from bot.github.port import Call, NoAnswer, Outcome
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import Instant
 
 TURNS = 40
 

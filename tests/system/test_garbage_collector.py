@@ -4,7 +4,7 @@ import gc
 
 import pytest
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
 from bot.system.garbage_collector import pause_garbage_collector
 
 

@@ -10,10 +10,10 @@ from stat import S_IMODE
 import apsw
 import pytest
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.log.history import Change, LogSlot
 from bot.log.ledger import Ledger
 from bot.system.private_files import ensure_private_file
-from bot.vocabulary import Index, Instant, Term
 
 ENTRY = LogSlot(Index(1), Term(1), "received", "key", b"words", Instant(1))
 

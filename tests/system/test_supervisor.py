@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 import pytest
 from structlog.testing import capture_logs
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.system.supervisor import TaskSupervisor
 
 pytestmark = pytest.mark.anyio

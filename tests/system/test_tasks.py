@@ -5,11 +5,11 @@ from contextlib import suppress
 
 import pytest
 
+from bot.basics.vocabulary import AttemptId, DeliveryId, Instant
 from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.github.port import Call, GitHubAnswer
 from bot.github.reconcile import DeliveryAttempt, build_delivery_attempts_call
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import AttemptId, DeliveryId, Instant
 
 DAY = 86_400
 

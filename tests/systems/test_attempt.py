@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.feature_list import register_features
+from bot.basics.vocabulary import RepoName
+from bot.features.feature_list import register_features
 from bot.lab.runs.lab import OWNER, USER, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import RepoName
 
 pytestmark = pytest.mark.slow
 

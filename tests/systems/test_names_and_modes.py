@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.work_folder import Copy
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.remote import RemoteRepository
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import IssueRef, RepoName
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")]
 

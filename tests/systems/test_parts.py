@@ -13,9 +13,9 @@ from zipfile import ZipFile
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_settings_path
 from bot.config.settings_file import read_settings_file
-from bot.errors import Misconfigured
 from bot.system import terminal
 from bot.system.child_process import ChildProcess
 from bot.system.event_loop import new_event_loop

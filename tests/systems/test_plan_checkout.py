@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from bot.feature_list import register_features
+from bot.basics.vocabulary import RepoName
+from bot.features.feature_list import register_features
 from bot.lab.runs.lab import OWNER, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder
 from bot.runner.plan_checkout.git_settings import restore_git_settings
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import RepoName
 from tests.systems.conftest import IS_WINE
 
 FOLDER_NAME = "Zoé's 計画"

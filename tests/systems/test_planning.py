@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.plans.sentence_argument import is_sentence_argument
-from bot.errors import UserMistake
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.lab.runs.lab import OWNER, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import RepoName, Visibility
 
 AGENT = """
 import json, sys

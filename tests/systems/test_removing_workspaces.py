@@ -7,12 +7,12 @@ from contextlib import suppress
 from pathlib import Path
 from types import SimpleNamespace
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.record import WorkspaceRecord, write_record
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.remote import RemoteRepository
 from bot.system.disk import measure_disk_space
-from bot.vocabulary import IssueRef, RepoName
 
 
 def test_removal_that_an_open_file_has_cut_short_is_finished_later(tmp_path: Path) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.system.event_loop import new_event_loop

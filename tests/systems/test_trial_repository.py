@@ -8,11 +8,11 @@ from tempfile import mkdtemp
 
 import pytest
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.cli.trial.repository import TrialRepository
-from bot.errors import UserMistake
 from bot.runner.git.program import Git
 from bot.runner.github.remote import RemoteRepository
-from bot.vocabulary import RepoName
 
 ENVIRONMENT = {**os.environ, "GIT_CONFIG_GLOBAL": "/dev/null"}
 

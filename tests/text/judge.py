@@ -11,12 +11,12 @@ from typing import Any
 
 import yaml
 
+from bot.basics.vocabulary import Relation
 from bot.config.document import explain_yaml_error
 from bot.config.plain_text import NotTextError, read_text
 from bot.text.links import LinkStatement, apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import Relation
 
 LABELLED_FOLDER = Path(__file__).parent / "labelled"
 _OWN_REPOSITORY = "home"

@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from bot.basics.vocabulary import Relation
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import count_possible_mentions
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import Relation
 
 LABELS_FILE = Path(__file__).parent / "labelled" / "recorded.tsv"
 NO_RECORDING_MESSAGE = "ECOS_CONFORMANCE_DATA names no folder with real/bitcoin-core.json.gz"

@@ -2,10 +2,10 @@
 
 import pytest
 
-from bot.features.split.texts import TEXTS
+from bot.basics.vocabulary import Language
+from bot.features.agents.split.texts import TEXTS
 from bot.text.criteria import is_shared_criterion, list_criteria
 from bot.text.escape import format_code_block
-from bot.vocabulary import Language
 
 
 @pytest.mark.parametrize(

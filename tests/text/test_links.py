@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.commands.parser import parse_commands
 from bot.text.links import MAX_EVIDENCE_CHARS, LinkStatement
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import parse_single_item_reference
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import Relation
 from tests.data_folders import require_outside_data
 from tests.text.statements import find_links
 

@@ -5,11 +5,11 @@ import unicodedata
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.text.markdown.document import PIECE_PLACEHOLDERS
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
 from bot.text.sentences.tokens import ITEM, NEW_LINE, tokenize
-from bot.vocabulary import Relation
 from tests.text.statements import find_links
 
 GRAMMAR = build_grammar_settings(aliases=("wazaa",))

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.plan_reading import MAX_PROSE_PASSAGES, read_plan_passages
+from bot.features.plans.drafts.plan_reading import MAX_PROSE_PASSAGES, read_plan_passages
 from bot.record.draft import DraftPurpose
 from bot.text.passages import MAX_PASSAGE_CHARS
 from bot.text.relations import build_grammar_settings

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.split.plan_header import find_awaited_plans, is_plan, lists_work
+from bot.features.agents.split.plan_header import find_awaited_plans, is_plan, lists_work
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.text.entries import PlanOutline
 from bot.text.relations import build_grammar_settings

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import UserId
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.observed import AppIdentitySeen
 from bot.state.model import State
 from bot.text.pull_names import find_issue_number_in_branch, find_issues_in_title
-from bot.vocabulary import UserId
 
 GRAMMAR = get_thread_grammar(State(), AppIdentitySeen("ecos", UserId(1), "github.com"), None)
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.text.relations import (
     MAX_RELATION_WORD_CHARS,
     RELATION_WORDS,
@@ -11,7 +12,6 @@ from bot.text.relations import (
     get_default_relation_words,
     normalize_words,
 )
-from bot.vocabulary import Relation
 from tests.text.statements import find_links
 
 

@@ -5,6 +5,7 @@ from pathlib import PurePath
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.node import link_sources as node_sources
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.python import named_sources as python_sources
@@ -14,7 +15,6 @@ from bot.toolchains.source_files import format_set_up
 from bot.toolchains.sources import NAMESAKE_WARNING, Source, may_lose_any
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain
 from bot.toolchains.toolchain import Link, LinkRequest, Pin, StandIn
-from bot.vocabulary import PinKind
 from tests.toolchains.kits import cargo
 from tests.toolchains.kits.go import MODULE, format_module
 from tests.toolchains.kits.npm import format_manifest

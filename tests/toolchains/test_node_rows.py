@@ -5,11 +5,11 @@ from pathlib import PurePath
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.node.specifiers import move_specifier
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.table import find_pins, get_toolchain
 from bot.toolchains.toolchain import MOVE_FOLDER, Library, MoveRequest, MoveTarget, Pin, PinMove, ProjectFiles
-from bot.vocabulary import PinKind
 
 OLD = "a" * 40
 NEW = "b" * 40

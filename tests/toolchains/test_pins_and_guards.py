@@ -4,12 +4,12 @@ from pathlib import PurePath
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.cargo.versions import raise_lower_bound
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.submodules import Submodule, list_submodules
 from bot.toolchains.table import find_pins, get_toolchain
 from bot.toolchains.toolchain import Library, MoveRequest, MoveTarget, Pin, ProjectFiles
-from bot.vocabulary import PinKind
 
 OLD = "a" * 40
 NEW = "b" * 40

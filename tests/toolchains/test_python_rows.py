@@ -7,13 +7,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.python.version_ranges import raise_lower_bound
 from bot.toolchains.table import find_pins
 from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, StandIn
-from bot.vocabulary import PinKind
 from tests.toolchains.python_harness import build_files
 
 OLD = "a" * 40

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.pip import VENV_PYTHON, PipGitKit, PipKit
 from tests.toolchains.kits.python import UNITTEST, format_library_manifest, write_package

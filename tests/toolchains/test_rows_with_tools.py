@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.cargo import CargoGitKit, CargoKit
 from tests.toolchains.kits.go import GoCommitKit, GoKit
 from tests.toolchains.kits.npm import NpmGitKit, NpmKit

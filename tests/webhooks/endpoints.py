@@ -11,8 +11,8 @@ from starlette.applications import Starlette
 from bot.api.health import Check, HealthEndpoints
 from bot.api.operator import OperatorEndpoint
 from bot.api.routes import WebhookRouter, build_operator_routes
+from bot.basics.vocabulary import DAY, Duration
 from bot.record.entry import Proposal
-from bot.vocabulary import DAY, Duration
 from bot.webhooks.client_limits import ClientQuota
 from bot.webhooks.endpoint import BODY_MEMORY_QUOTA, MAX_BODY_BYTES, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import RequestMetrics

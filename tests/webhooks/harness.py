@@ -4,7 +4,7 @@ import json
 from itertools import count
 from typing import Any
 
-from bot.vocabulary import DeliveryId
+from bot.basics.vocabulary import DeliveryId
 from bot.webhooks.translate import IgnoredDelivery, Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import GUID
 

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import IssueId
 from bot.record.inbound import CheckRerunOrActionRequested, CiRunEnded, CommitsPushed, MergeGroupChanged
-from bot.vocabulary import IssueId
 from bot.webhooks.translate import IgnoredDelivery
 from tests.webhooks.deliveries import PULL_REQUEST, REPOSITORY, build_payload
 from tests.webhooks.harness import translate_to_inbound, translate_webhook

@@ -10,12 +10,12 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
-from bot.errors import BrokenInvariant, Outage
+from bot.basics.errors import BrokenInvariant, Outage
+from bot.basics.vocabulary import Duration, Index, Instant, Term
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Received
-from bot.vocabulary import Duration, Index, Instant, Term
 from tests.webhooks.deliveries import (
     GUID,
     INSTALLATION,

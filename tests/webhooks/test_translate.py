@@ -8,6 +8,20 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import (
+    CommentId,
+    DeliveryId,
+    InstallationId,
+    Instant,
+    IssueId,
+    ItemKind,
+    ItemState,
+    Relation,
+    RepoId,
+    RepoName,
+    UserId,
+    Visibility,
+)
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import (
     Actor,
@@ -30,20 +44,6 @@ from bot.record.inbound import (
 from bot.record.link import Link
 from bot.record.text import make_salted_text
 from bot.text.section import set_section
-from bot.vocabulary import (
-    CommentId,
-    DeliveryId,
-    InstallationId,
-    Instant,
-    IssueId,
-    ItemKind,
-    ItemState,
-    Relation,
-    RepoId,
-    RepoName,
-    UserId,
-    Visibility,
-)
 from bot.webhooks.translate import IgnoredDelivery, Malformed, TranslatedDelivery
 from tests.webhooks.deliveries import (
     COMMENT,

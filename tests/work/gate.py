@@ -5,10 +5,10 @@ installed ecos.
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.vocabulary import RepoName
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
-from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.features.agents.claims.harness import AGENTS, AgentHarness
 from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy
 
 STORY = ECOSYSTEM.replace("    partner: {}\n", "    partner: {}\n    far: {installed: false}\n").replace(

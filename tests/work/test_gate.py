@@ -8,12 +8,12 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.plans import check
 from bot.config.settings import read_settings
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.writes.check_run import Conclusion
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import Client
 from tests.replica.harness import parse_issue_name

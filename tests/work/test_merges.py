@@ -4,8 +4,8 @@ merge closes.
 
 import pytest
 
-from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.runner_api import agent_tools as tools
 from tests.replica.harness import parse_issue_name
 from tests.work.gate import GateHarness
 

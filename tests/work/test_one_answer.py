@@ -12,21 +12,21 @@ from typing import Any
 
 import pytest
 
-from bot.features.claims import texts
-from bot.features.claims.tools import arguments as tools
-from bot.features.rollup import data
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.claims import texts
+from bot.features.plans.rollup import data
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
-from bot.vocabulary import RepoName
+from bot.runner_api import agent_tools as tools
 from bot.work import board
 from bot.work.ranking import find_open_items, group_by_status, prefilter_by_status
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, build_work_for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.runner_api import agent_tools as tools
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 

@@ -3,11 +3,11 @@
 import pytest
 
 from bot.dashboard.forecast import forecast_completion
-from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.record.message import StatusShown
+from bot.runner_api import agent_tools as tools
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 

@@ -4,10 +4,10 @@ counting for each.
 
 import pytest
 
-from bot.features.rollup import events
+from bot.features.plans.rollup import events
 from bot.lab.sandbox import acts
 from bot.work.status import build_work_for_readers
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow

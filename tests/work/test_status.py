@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.ranking import list_signals, render_signal
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.arguments import Claim, Release
+from bot.basics.vocabulary import DAY, Instant, RepoName, Visibility
+from bot.features.oversight.awareness.ranking import list_signals, render_signal
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.vocabulary import DAY, Instant, RepoName, Visibility
+from bot.runner_api import agent_tools as tools
+from bot.runner_api.agent_tools import Claim, Release
 from bot.work.texts import list_reason_texts
-from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.features.agents.claims.harness import AGENTS, AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import build_test_policy, parse_issue_name
 

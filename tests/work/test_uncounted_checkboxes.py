@@ -2,10 +2,10 @@
 
 import pytest
 
+from bot.basics.vocabulary import Visibility
 from bot.lab.sandbox import acts
-from bot.vocabulary import Visibility
 from tests.dashboard.visitor import Visitor
-from tests.features.split.split_harness import SplitHarness
+from tests.features.agents.split.split_harness import SplitHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, STORE, PlanHarness

@@ -4,14 +4,14 @@ shows status.
 
 import pytest
 
-from bot.features.claims.tools import arguments as tools
+from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
-from bot.vocabulary import HOUR
+from bot.runner_api import agent_tools as tools
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, parse_issue_name
 from tests.work.gate import GateHarness

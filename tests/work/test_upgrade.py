@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
@@ -11,7 +12,6 @@ from bot.orchestrator.sync.log_upgrade import ENTRIES_RULES_VERSION
 from bot.text import outline
 from bot.text.headings import HeadingTopic
 from bot.text.plan import topics
-from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow

@@ -2,11 +2,11 @@
 
 import pytest
 
-from bot.features.claims.tools import arguments as tools
+from bot.basics.vocabulary import HOUR, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import upstream
-from bot.vocabulary import HOUR, RepoName, Visibility
+from bot.runner_api import agent_tools as tools
 from tests.work.gate import GateHarness
 
 pytestmark = pytest.mark.slow

@@ -10,11 +10,11 @@ from typing import Any, NamedTuple, is_typeddict
 
 from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation, Params, Result
+from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
-from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.record.plain import from_plain
-from bot.vocabulary import Duration
 
 MAX_TRIES = 3
 RETRY_DELAY_SECONDS = 0.2

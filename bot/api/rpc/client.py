@@ -5,10 +5,10 @@ from urllib.parse import urlsplit
 import httpx
 
 from bot.api.rpc.caller import BotAddress, HttpResponse, RpcCaller, Unreachable
+from bot.basics.vocabulary import Duration
 from bot.messaging import jsonrpc
 from bot.system.network.clients import create_transport
 from bot.system.network.failures import ConnectionBlocked
-from bot.vocabulary import Duration
 
 
 def create_http_client(address: BotAddress, timeout: float | None = None) -> httpx.AsyncClient:

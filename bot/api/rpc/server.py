@@ -19,14 +19,14 @@ from bot.api.http import (
     run_while_connected,
 )
 from bot.api.operation import CallerRight, Operation
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Duration
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
-from bot.vocabulary import Duration
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 MAX_NON_WORKER_BODY_BYTES = 256_000

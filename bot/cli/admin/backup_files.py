@@ -6,6 +6,8 @@ from pathlib import Path
 
 import apsw
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
 from bot.config.folder import (
     find_ledger_to_read,
     get_app_key_path,
@@ -14,8 +16,6 @@ from bot.config.folder import (
     get_settings_path,
 )
 from bot.config.variables import get_data_dir
-from bot.errors import Outage
-from bot.frozen import dataclass
 from bot.log.reader import LedgerReader
 from bot.system.files import replace_file, sync_to_disk
 from bot.system.private_files import ensure_private_file

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import click
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option
 from bot.config.document import ConfigMistake, ConfigMistakes, read_config_bytes, read_document
@@ -12,7 +13,6 @@ from bot.config.file_keys import NO_REPOSITORY
 from bot.config.policy import find_policy_warnings, parse_policy
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, FileKind
-from bot.vocabulary import RepoName
 
 _FILE_KIND_DESCRIPTIONS = {
     FileKind.SERVER: "the bot's own file",

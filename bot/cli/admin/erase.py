@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 import click
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import TextId
 from bot.cli.agents.session import NOTE_LIST_KEYS, call_tool, require_ok, summarize_contents
 from bot.cli.client.ledger import LedgerView, open_ledger_reader
 from bot.cli.client.local_bot import read_bot_address
@@ -14,8 +16,7 @@ from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import confirm_erasure, json_option, pass_environment
 from bot.config.folder import get_agent_output_path
 from bot.config.variables import get_data_dir
-from bot.errors import Outage, UserMistake
-from bot.features.sessions import operations
+from bot.features.agents.sessions import operations
 from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
@@ -29,7 +30,6 @@ from bot.state.fold.erasing import list_dependent_crew_places
 from bot.state.model import State
 from bot.system.files import remove_tree
 from bot.text.escape import quote_as_code
-from bot.vocabulary import TextId
 
 # The part of `ecos erase` for sessions: their documents are not in the ledger.
 

@@ -8,6 +8,7 @@ from typing import Any
 import click
 
 from bot.api.event_client import EventFollower
+from bot.basics.errors import Misconfigured
 from bot.cli.client import remote
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import replace_hidden_characters, wants_json
@@ -15,7 +16,6 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.folder import get_bus_path, get_local_group_path
 from bot.config.messaging import parse_redis_url
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.messaging.bus.factory import open_bus
 from bot.messaging.events.event import FeedEvent, list_event_types, parse_event_types
 from bot.messaging.events.formats import FORMATS, format_timestamp

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import click
 
+from bot.basics.errors import Misconfigured
 from bot.cli.admin.serve import run_bot
 from bot.cli.terminal import pass_settings
 from bot.config.pbft import PbftFile, read_member_file
-from bot.errors import Misconfigured
 
 
 @click.command("executor")

@@ -6,16 +6,17 @@ The state knows the objects that ecos keeps up to date. All others are found by 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.features.claims.discoveries.filing import FileIssue
-from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
-from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign
-from bot.features.drafts.facts import SECTION_ASPECTS, ProposalNoted
-from bot.features.drafts.proposal_closing import CloseProposal, ProposalClosed
-from bot.features.drafts.proposal_notes import WriteProposalNote
-from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
-from bot.features.rollup.comment import ROLL_UP_ASPECT
-from bot.features.runs.comment.feature import RUN_COMMENT
-from bot.features.split.writes import FilePart
+from bot.basics.vocabulary import CommentId, Index, IssueId, Relation
+from bot.features.agents.claims.discoveries.filing import FileIssue
+from bot.features.agents.claims.holds.ending import EndQuestion, QuestionEnded
+from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign
+from bot.features.agents.runs.comment.feature import RUN_COMMENT
+from bot.features.agents.split.writes import FilePart
+from bot.features.plans.drafts.facts import SECTION_ASPECTS, ProposalNoted
+from bot.features.plans.drafts.proposal_closing import CloseProposal, ProposalClosed
+from bot.features.plans.drafts.proposal_notes import WriteProposalNote
+from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.new_issue import IssueFiled
 from bot.log.history import HistoryReader
 from bot.record import codec
@@ -35,7 +36,6 @@ from bot.record.leaving import DeleteReplies, EditedRepliesKept
 from bot.record.payload import Decided, Done, Failed
 from bot.state.feature_tables.claims import CLAIMS, MARKS
 from bot.state.model import State
-from bot.vocabulary import CommentId, Index, IssueId, Relation
 
 REASON_EDITED = "a person edited it"
 REASON_FILED_ISSUE = "it is somebody's work"

@@ -6,6 +6,7 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.admin.group_init import (
     MEMBER_SYNTAX,
     build_unwritable_folder_error,
@@ -25,7 +26,6 @@ from bot.cluster.group.status import GroupStatus, render_group_summary
 from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.group import AUTHORITY_NAME, read_group_file
 from bot.config.pbft import FIXED_MEMBERS_MESSAGE
-from bot.errors import Misconfigured, UserMistake
 from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 

@@ -14,7 +14,8 @@ from typing import Any
 import apsw
 import click
 
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.errors import Misconfigured
 from bot.cli.admin.backup_files import copy_ledger, list_databases
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment
@@ -28,7 +29,6 @@ from bot.config.group import EtcdAddress, parse_etcd_endpoint, parse_host_and_po
 from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
 from bot.config.values import quote_for_error
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.log.schema import describe_read_error

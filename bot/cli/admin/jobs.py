@@ -3,12 +3,12 @@
 import click
 
 from bot.api.arguments import JobId
+from bot.app.operations import DROP_JOB, LIST_JOBS, RETRY_JOB
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import json_option
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.jsonrpc import Nothing
-from bot.operations import DROP_JOB, LIST_JOBS, RETRY_JOB
 
 
 @click.group("jobs", invoke_without_command=True)

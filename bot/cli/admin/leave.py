@@ -13,13 +13,14 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.cli.admin.footprint import REASON_EDITED, CreatedObject, CreatedObjectTracker
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.loopback import fetch_readiness_checks, send_operator_request
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_environment, require_confirmation
-from bot.errors import UserMistake
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, LeaveThreadRequested
@@ -27,7 +28,6 @@ from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
 from bot.state.reachability import is_action_out_of_reach, is_cause_out_of_reach
-from bot.vocabulary import IssueId
 
 MAX_ITEMS_SHOWN = 5
 """The number of items that the output names for each kind of object. ``--json`` names all of them."""

@@ -13,6 +13,7 @@ from typing import Any, BinaryIO
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.admin.backup_files import CompanionFile, copy_ledger, list_companion_files
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.output.formatting import format_count, print_safe_text, show_result
@@ -20,7 +21,6 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
 from bot.config.pbft import EXECUTOR_NAME, extract_pbft_member_name
 from bot.config.settings_file import merge_settings_file
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import LogCheck
 from bot.log.jsonl_export import verify_export
 from bot.log.reader import LedgerReader

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.loopback import send_operator_request
 from bot.cli.output.formatting import print_safe_text, show_json, show_result, strip_punctuation, wants_json
 from bot.cli.terminal import json_option, pass_environment
-from bot.errors import UserMistake
 from bot.record.payload import UnparkChoice
 from bot.state.views import WaitingRow, list_parked_causes
 

@@ -13,6 +13,8 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import DeliveryId
 from bot.cli.client import local_bot, loopback
 from bot.cli.client.dry_run import DryRun, OfflineGitHub, SendCall, open_read_only_github, render_action_texts
 from bot.cli.client.ledger import LedgerView, get_app_or_default, open_ledger_view_or_empty
@@ -22,7 +24,6 @@ from bot.config.normalization import parse_webhook_secrets
 from bot.config.plain_text import NotTextError, decode_text, read_text
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
-from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import AppAuth, load_private_key
 from bot.github.client import HttpGitHub
 from bot.orchestrator.inputs.admission import is_admitted
@@ -35,7 +36,6 @@ from bot.record.payload import Decided, make_webhook_cause
 from bot.record.text import SALT_BYTES
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.vocabulary import DeliveryId
 from bot.webhooks.translate import IgnoredDelivery, Malformed, Texts, TranslatedDelivery, translate
 
 Environment = Mapping[str, str]

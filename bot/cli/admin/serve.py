@@ -10,7 +10,9 @@ import click
 import structlog
 
 from bot.api.shared_socket import SharedSocket
-from bot.app import Bot, ReplicaAdapters
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import Bot, ReplicaAdapters
+from bot.basics.errors import BrokenInvariant, Misconfigured, Outage
 from bot.cli.client.service import describe_writer
 from bot.cli.client.supervised import attach_to_supervisor, end_with_parent
 from bot.cli.terminal import pass_settings
@@ -21,9 +23,7 @@ from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import find_policy_warnings
 from bot.config.settings import Settings, find_misspelt_variables, read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
-from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_private_key
-from bot.replica_lifecycle import Running, run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.system.signals import create_stop_event

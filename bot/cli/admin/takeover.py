@@ -7,7 +7,7 @@ import click
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.features.standing_back.operations import TAKE_OVER
+from bot.features.upkeep.standing_back.operations import TAKE_OVER
 from bot.messaging.jsonrpc import Nothing
 
 TOOK_OVER_MESSAGE = (

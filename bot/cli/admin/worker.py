@@ -13,6 +13,8 @@ import click
 from bot import __version__
 from bot.api.arguments import TakeJob
 from bot.api.rpc.client import HttpxRpcClient
+from bot.app.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.client import remote
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import pass_settings
@@ -21,7 +23,6 @@ from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.install_check import explain_missing_crewai
 from bot.crews.shell import CrewPool
-from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import parse_configured_token
 from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
@@ -35,7 +36,6 @@ from bot.messaging.jobs.worker import (
     wait_after_outage,
 )
 from bot.messaging.jsonrpc import Nothing
-from bot.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
 from bot.system.signals import add_stop_signal_handler
 
 

@@ -3,13 +3,13 @@
 import click
 
 from bot.api.arguments import NameArguments
+from bot.basics.frozen import replace
 from bot.cli.agents.agent_setup import setup_command
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
-from bot.features.claims.operations import ADD_AGENT, LIST_AGENTS, REVOKE_AGENT
-from bot.features.claims.tools.arguments import AddAgentResult, AgentRow
-from bot.frozen import replace
+from bot.features.agents.tools.operations import ADD_AGENT, LIST_AGENTS, REVOKE_AGENT
 from bot.messaging.jsonrpc import Nothing
+from bot.runner_api.agent_tools import AddAgentResult, AgentRow
 
 
 @click.group("agent", commands=[setup_command])

@@ -16,13 +16,13 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.client_settings import SCHEMA_URL_BY_CLIENT, build_server_entry
 from bot.cli.client import local_bot
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.files import replace_file
 from bot.system.small_files import read_small_file
 

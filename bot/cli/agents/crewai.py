@@ -9,6 +9,7 @@ import click
 from click.core import ParameterSource
 
 from bot.api.arguments import JsonObject
+from bot.basics.vocabulary import AssignmentAlgorithm
 from bot.cli.agents import performance
 from bot.cli.agents.team import EMPTY_ROSTER_MESSAGE, format_skills
 from bot.cli.client.remote import call_as_operator
@@ -22,8 +23,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import pass_settings
-from bot.features.claims.teams.model import (
-    AssignmentAlgorithm,
+from bot.features.agents.teams.model import (
     AssignTasks,
     FormTeam,
     TeamCriteria,
@@ -31,7 +31,7 @@ from bot.features.claims.teams.model import (
     TeamScoreWeights,
     UnassignedReason,
 )
-from bot.features.claims.teams.operations import ASSIGN, FORM
+from bot.features.agents.teams.operations import ASSIGN, FORM
 
 MAX_ITEMS_PER_REASON = 10
 """The number of unassigned items that are listed for each reason."""

@@ -7,17 +7,17 @@ from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanage
 from functools import partial
 from typing import TYPE_CHECKING
 
+from bot.basics.errors import Misconfigured
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
-from bot.features.runs.jobs.arguments import TakeJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles
 from bot.runner.jobs.loop import JobLoop
+from bot.runner_api.jobs import TakeJob
 
 if TYPE_CHECKING:
     from bot.runner.parts import RunnerParts

@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Mapping
 
+from bot.basics.errors import Misconfigured
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.errors import Misconfigured
 from bot.record.merge_tests import MergeTestOffer
 from bot.runner.profiles.recorded import list_recorded_fallbacks, load_recorded_profile
 

@@ -15,13 +15,13 @@ from bot.api.mcp_route import REQUEST_TOO_LARGE_TEXT
 from bot.api.mcp_server import McpPeer, McpReply, McpServer, build_error_reply
 from bot.api.operation import Params, Result, Tool, select_issue_token_tools
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES
+from bot.app.operations import TOOLS
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
 from bot.config.messaging import MIN_TOOL_DEADLINE, read_remote_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured, UserMistake
 from bot.messaging import jsonrpc
-from bot.operations import TOOLS
 
 
 @click.command("mcp")

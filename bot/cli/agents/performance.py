@@ -5,11 +5,12 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Instant, IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_reader
 from bot.cli.output.formatting import MILLISECONDS_PER_UNIT, parse_since_option, print_safe_text, show_json
 from bot.cli.output.markdown import is_stdout_terminal
-from bot.errors import UserMistake
-from bot.features.performance.report import (
+from bot.features.oversight.performance.report import (
     CREW_METRICS,
     MIN_TIME_TO_COMPARE,
     REVIEW_METRICS,
@@ -21,10 +22,9 @@ from bot.features.performance.report import (
     build_performance_report,
     parse_metric_names,
 )
-from bot.features.performance.samples import SampleCollector
+from bot.features.oversight.performance.samples import SampleCollector
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.vocabulary import Instant, IssueId
 
 OPTIONS = (
     click.Option(

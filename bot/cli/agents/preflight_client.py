@@ -5,15 +5,15 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from bot.basics.errors import EcosError
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file
-from bot.errors import EcosError
-from bot.features.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
-from bot.features.preflight.operations import BASE_TESTS, CHECK
-from bot.features.preflight.report import BaseTest, Preflight, PreflightFinding, PreflightRequest, Problem
+from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK
 from bot.messaging.jsonrpc import Nothing
+from bot.runner_api.preflight import BaseTest, Preflight, PreflightFinding, PreflightRequest, Problem
+from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.system.event_loop import new_event_loop
 from bot.system.tasks import cancel_and_wait
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from bot.cli.output.formatting import collapse_whitespace
-from bot.features.claims.repairs.rows import ReviewRow, format_comment_location
+from bot.runner_api.pull_rows import ReviewRow, format_comment_location
 
 
 def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:

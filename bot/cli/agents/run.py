@@ -15,6 +15,7 @@ from typing import Any, NotRequired, TypedDict, cast
 
 import click
 
+from bot.basics.errors import Misconfigured
 from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import show_slot_table
@@ -27,10 +28,7 @@ from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
+from bot.features.agents.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
@@ -40,6 +38,8 @@ from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import ContextReport
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 from bot.toolchains.project_command import ProjectCommand

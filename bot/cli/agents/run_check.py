@@ -8,18 +8,18 @@ from tempfile import TemporaryDirectory
 
 import click
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
-from bot.errors import Misconfigured
 from bot.record.plain import to_plain
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.program import Git, check_git_version
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.profiles.check import ProfileFinding, check_agent, check_push_access
-from bot.vocabulary import RepoName
 
 
 @click.command("check", short_help="Try a profile on a trivial task.")

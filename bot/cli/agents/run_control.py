@@ -10,6 +10,8 @@ from typing import Any, get_args
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Language
 from bot.cli.agents.run_check import check_command
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
@@ -26,14 +28,12 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
-from bot.errors import UserMistake
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, SET
+from bot.features.agents.runs.operations import LIST, SET
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
-from bot.vocabulary import Language
+from bot.runner_api import runs
 
 NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _HELP_BY_LIMIT = {
@@ -133,7 +133,7 @@ def _format_reviews(row: runs.ProfileRow | runs.RunRow) -> str:
 
 def _describe_last_ending(row: runs.RunRow) -> str:
     """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
-    from bot.features.runs.comment.feature import TEXTS  # noqa: PLC0415 only `ecos run status` needs it
+    from bot.features.agents.runs.comment.feature import TEXTS  # noqa: PLC0415 only `ecos run status` needs it
 
     # A newer bot may report an exact ending that this version does not know.
     ending = row.exact_ending if row.exact_ending in tuple(AgentAttemptEnding) else row.ending

@@ -6,14 +6,14 @@ from textwrap import indent
 
 import click
 
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import INSPECT, REQUEST
-from bot.features.runs.service.issue_text import hash_issue_text
+from bot.features.agents.runs.operations import INSPECT, REQUEST
+from bot.features.agents.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
+from bot.runner_api import runs
 from bot.system.terminal import has_terminal
 from bot.text.hidden_text import strip_hidden_text
-from bot.vocabulary import IssueRef, RepoName
 
 
 async def request_work(parts: RunnerParts, request: runs.Next) -> None:

@@ -6,12 +6,13 @@ from contextlib import AbstractAsyncContextManager
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import align_columns, print_safe_text
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
-from bot.errors import UserMistake
 from bot.github.port import GitHub
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import (
@@ -22,7 +23,6 @@ from bot.runner.agents.profiles import (
 from bot.runner.profiles.proposed_tests import ProposedTests, propose_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.system.terminal import has_terminal
-from bot.vocabulary import RepoName
 
 
 @click.command("tests", short_help="Propose test commands for a repository.")

@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
 from bot.cli.client.running_demo import DEMO_RUNNER_FOLDER, is_demo
 from bot.config.variables import GITHUB_API, read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.runner.folder import Folder
 from bot.system.places import get_state_folder
 

@@ -10,6 +10,7 @@ import click
 
 from bot.api.arguments import JsonObject
 from bot.api.operation import Tool
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.client import remote
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
@@ -24,8 +25,7 @@ from bot.cli.output.formatting import (
 )
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import confirm_erasure, json_option, pass_settings
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.sessions import operations
+from bot.features.agents.sessions import operations
 from bot.record.session import NoteConsistencyStrategy, NoteKind
 from bot.state.feature_tables.sessions import parse_iso_time
 

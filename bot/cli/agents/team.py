@@ -9,8 +9,8 @@ from bot.api.arguments import NameArguments
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import show_table
-from bot.features.claims.teams.model import ProfileChange, RosterRow
-from bot.features.claims.teams.operations import LIST, RESET, SET
+from bot.features.agents.teams.model import ProfileChange, RosterRow
+from bot.features.agents.teams.operations import LIST, RESET, SET
 from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import MAX_SKILL_LEVEL, WorkerSkillProfile
 

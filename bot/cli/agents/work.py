@@ -15,6 +15,7 @@ import click
 
 from bot.api.arguments import ItemRow, Outcome
 from bot.api.operation import Operation, Params, Result
+from bot.basics.errors import Outage
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
 from bot.cli.descriptions import AGENT_SETTINGS_HINT, DESCRIPTIONS
@@ -30,9 +31,8 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import is_stdout_terminal, show_table
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Outage
-from bot.features.claims import operations as claims
-from bot.features.claims.tools.arguments import ContextReport, Ready, ReadyList
+from bot.features.agents.tools import operations as claims
+from bot.runner_api.agent_tools import ContextReport, Ready, ReadyList
 
 ToolResult = Mapping[str, Any]
 Renderer = Callable[[Any], Iterator[str]]
@@ -74,7 +74,7 @@ def build_tool_command(name: str) -> click.Command | None:
 
 def _find_in_all_operations(name: str) -> Operation[Any, Any] | None:
     """Look up ``work.NAME`` in the table of all operations, which is imported only now."""
-    from bot.operations import OPERATIONS  # noqa: PLC0415
+    from bot.app.operations import OPERATIONS  # noqa: PLC0415
 
     return OPERATIONS.get(f"work.{name}")
 

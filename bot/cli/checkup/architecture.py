@@ -10,6 +10,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from bot.app.operations import LIST_JOBS
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.session import call_tool, require_ok
 from bot.cli.checkup.design.model import DesignFinding, GroupLayout, InspectedSetup, QueueOverview, report_unchecked
 from bot.cli.checkup.design.plans import list_sessions_that_can_diverge
@@ -28,15 +30,13 @@ from bot.config.pbft import EXECUTOR_NAME, PBFT_GROUP_PREFIX, PbftFile, read_mem
 from bot.config.policy import read_policy
 from bot.config.settings import find_misspelt_variables
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.sessions import operations
+from bot.features.agents.sessions import operations
 from bot.log.history import HistoryReader
 from bot.log.reader import LedgerReader
 from bot.messaging.bus.queue import JobState
 from bot.messaging.bus.sqlite import read_consumer_lag
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import TOKENS_LOG_KEY, GrantIndex, read_token_file
-from bot.operations import LIST_JOBS
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain

@@ -8,16 +8,16 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Instant
 from bot.cli.checkup.finding import DoctorFinding, FindingStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.install_check import build_install_command, explain_missing_crewai
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
-from bot.errors import Misconfigured
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
-from bot.vocabulary import Instant
 
 MIN_CREWAI_VERSION = (1, 15, 30)
 """The oldest version of CrewAI that crews work with, as in ``pyproject.toml``."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
+from bot.basics.errors import Misconfigured
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.registration import RegisteredApp
 from bot.config.dashboard import (
@@ -15,7 +16,6 @@ from bot.config.dashboard import (
     read_dashboard_settings,
 )
 from bot.config.variables import read_variables_with_defaults
-from bot.errors import Misconfigured
 
 
 def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = None) -> Iterator[DoctorFinding]:

@@ -2,10 +2,11 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index, Instant
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning
 from bot.cli.checkup.registration import AskViaBot, require_answer_body
 from bot.cli.output.formatting import format_count
-from bot.errors import Outage
 from bot.github.port import GitHubAnswer
 from bot.github.reconcile import IGNORED_DELIVERY_STATUS, DeliveryAttempt, read_delivery_attempts
 from bot.github.registration import DELIVERIES_PATH
@@ -18,7 +19,6 @@ from bot.record import codec
 from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
 from bot.state.model import State
-from bot.vocabulary import Index, Instant
 from bot.webhooks.translate.table import has_translator
 
 SUBJECT = "deliveries"

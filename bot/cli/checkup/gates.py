@@ -6,15 +6,15 @@ A failing check that is not required stops no merge.
 from collections.abc import Iterator
 from urllib.parse import quote
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import CheckLevel, InstallationId, RepoName
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
 from bot.cli.checkup.registration import AskViaBot, extract_error_message, require_answer_body
-from bot.errors import Outage
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.model import State
 from bot.state.repo_settings import get_check_level
-from bot.vocabulary import CheckLevel, InstallationId, RepoName
 
 _FREE_PLAN_WARNING = (
     "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "

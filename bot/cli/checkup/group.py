@@ -6,12 +6,12 @@ from pathlib import Path
 
 import apsw
 
+from bot.basics.errors import Misconfigured
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cluster.group.status import GroupStatus, LieEvidence, render_group_summary
 from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
 from bot.cluster.untrusted.founding import load_member_credentials, validate_initial_ledger
 from bot.config.pbft import PbftFile
-from bot.errors import Misconfigured
 from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
 from bot.orchestrator.why.bot_report import BotReport

@@ -4,13 +4,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import permutations
 
-from bot.features.readers.short_names import find_short_name_references
+from bot.basics.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
+from bot.features.upkeep.readers.short_names import find_short_name_references
 from bot.record.policy import Policy
 from bot.record.text import TextLookup
 from bot.state.fold.repository_history import apply_policy
 from bot.state.model import Repository, State
 from bot.state.visibility import is_in_trust_group, may_readers_know_if_reachable
-from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
 def list_privacy_warnings(state: State, words: TextLookup, policy: Policy | None = None) -> list[str]:

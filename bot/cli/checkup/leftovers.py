@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from bot.basics.vocabulary import IssueId, ItemState, Relation
 from bot.cli.checkup.finding import DoctorFinding, report_skipped
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.action import BLOCKED_LABEL
@@ -11,7 +12,6 @@ from bot.state.model import State
 from bot.state.repo_settings import get_blocked_label
 from bot.state.views import get_issue_ref
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import IssueId, ItemState, Relation
 
 MAX_NAMES_SHOWN = 50
 _ADVICE = (

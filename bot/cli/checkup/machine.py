@@ -8,6 +8,7 @@ import os
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
@@ -16,7 +17,6 @@ from bot.config.folder import find_ledger_to_read, list_private_files
 from bot.config.settings import find_misspelt_variables, read_settings
 from bot.config.variables import NO_AGENT, PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, VARIABLES, get_data_dir
 from bot.crews.settings import EXTRACTIVE
-from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import format_timestamp

@@ -6,16 +6,16 @@ The question contains no text of any repository.
 import asyncio
 from dataclasses import replace
 
+from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
-from bot.features.drafts.texts import explain_crew_fault
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.system.event_loop import new_event_loop
-from bot.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 _CORRECT_MATCH = PlanWorkPair(FactId("T2"), FactId("W1"))
 _TEST_QUESTION = Brief(

@@ -6,10 +6,10 @@ from contextlib import suppress
 
 import httpx
 
+from bot.basics.errors import Misconfigured
 from bot.cli.checkup.finding import DoctorFinding, report_wrong
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import build_user_auth
-from bot.errors import Misconfigured
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
 

@@ -4,6 +4,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import IssueId, IssueRef
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import RegisteredApp
@@ -14,11 +16,9 @@ from bot.config.policy import (
     read_policy,
     refuse_emptied_policy,
 )
-from bot.errors import Misconfigured
 from bot.log.history import HistoryReader
 from bot.state.imports import is_token_installation
 from bot.state.model import State
-from bot.vocabulary import IssueId, IssueRef
 
 _REMEDY = "check the name, and that the App or the token reaches it"
 

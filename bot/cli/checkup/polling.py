@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.preflight import report_preflight_finding
 from bot.cli.checkup.registration import AskViaBot, check_clock_skew, check_rate_limit, require_answer_body
@@ -18,9 +19,8 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.values import parse_yes_or_no
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, read_variables_with_defaults
-from bot.errors import Misconfigured, Outage
-from bot.features.polling.worker import POLLING_PROGRESS_KEY
-from bot.features.preflight.rights import find_missing_scopes
+from bot.features.oversight.preflight.rights import find_missing_scopes
+from bot.features.upkeep.polling.worker import POLLING_PROGRESS_KEY
 from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state

@@ -6,13 +6,13 @@ from contextlib import closing
 from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.output.formatting import print_safe_text
-from bot.features.preflight.report import BaseTest, CommandOutcome, PreflightFinding, PreflightRequest, Problem
-from bot.features.preflight.texts import (
+from bot.features.oversight.preflight.texts import (
     describe_base_test,
     describe_command_result,
     describe_finding,
     describe_settings,
 )
+from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightFinding, PreflightRequest, Problem
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
 _PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION)

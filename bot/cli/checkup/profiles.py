@@ -3,15 +3,15 @@
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Instant
 from bot.cli.checkup.finding import DoctorFinding, report_warning
-from bot.errors import Misconfigured
-from bot.features.runs.limits import build_budget
-from bot.features.runs.service.obstacle_texts import explain_pause
+from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.service.obstacle_texts import explain_pause
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
-from bot.vocabulary import Instant
 
 
 def check_pauses(state: State, now: Instant) -> Iterator[DoctorFinding]:

@@ -8,8 +8,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
-from bot.errors import Outage
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
 from bot.github.app_permissions import (
     EFFECT_IF_MISSING,
@@ -23,7 +24,6 @@ from bot.github.objects import GitHubInstallation, GitHubShape, parse_shape, to_
 from bot.github.reader import App
 from bot.github.registration import APP_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, WEBHOOK_CONFIG_PATH
 from bot.system.http_date import parse_http_instant
-from bot.vocabulary import Instant
 
 LOW_RATE_LIMIT_SHARE = 0.1
 """The share of a rate limit below which the remaining requests give a warning."""

@@ -7,6 +7,7 @@ from contextlib import aclosing
 
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
+from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.preflight import check_agent_work, report_preflight_finding
 from bot.cli.client.remote import call_as_operator, call_operation
@@ -15,9 +16,8 @@ from bot.config.messaging import read_remote_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.features.preflight.operations import CHECK_SERVER
-from bot.features.preflight.server_report import RunnerSetup, ServerReport
+from bot.features.oversight.preflight.operations import CHECK_SERVER
+from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.messaging.jsonrpc import Nothing
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles
 from bot.runner.git.program import check_git_version

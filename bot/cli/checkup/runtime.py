@@ -4,6 +4,8 @@ import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Instant
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import fetch_bot_report
@@ -11,7 +13,6 @@ from bot.config.folder import find_ledger_to_read
 from bot.config.messaging import parse_redis_url
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured, Outage
 from bot.log.file_guard import LedgerLost, raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.messaging.bus.factory import open_bus
@@ -20,7 +21,6 @@ from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
-from bot.vocabulary import Instant
 
 
 def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:

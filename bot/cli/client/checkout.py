@@ -6,8 +6,8 @@ Most commands import this module, so it imports little.
 import re
 from collections.abc import Mapping
 
+from bot.basics.errors import Misconfigured
 from bot.config.settings_file import merge_settings_file
-from bot.errors import Misconfigured
 
 ITEM_PARAMETERS = ("item", "plan", "issue", "subject", "blocker", "pull", "pull_request")
 """The names of the arguments and options that take an item."""

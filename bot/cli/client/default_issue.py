@@ -2,12 +2,12 @@
 
 from collections.abc import Mapping
 
+from bot.basics.vocabulary import ItemState
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import find_remote_url
 from bot.cli.output.formatting import print_safe_text
 from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
-from bot.vocabulary import ItemState
 
 
 def find_first_open_master(environment: Mapping[str, str]) -> str | None:

@@ -10,7 +10,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TypeVar
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Instant, TextId
 from bot.github.client import HttpGitHub
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.orchestrator.act.write_table import get_write_kind
@@ -29,7 +30,6 @@ from bot.record.text import SALT_BYTES, Text
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import build_slice, list_key_versions
-from bot.vocabulary import Index, Instant, TextId
 
 SendCall = Callable[[Call], Outcome]
 """A blocking function that sends one call to GitHub and returns the outcome."""

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import apsw
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Index, Instant, IssueId, UserId
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.cli.output.formatting import print_safe_text, strip_punctuation
 from bot.config.folder import find_ledger_to_read
@@ -14,8 +16,7 @@ from bot.config.pbft import extract_pbft_member_name
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings import build_github_web_url
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.plan_files.scan_view import add_filed_issues
+from bot.features.agents.plan_files.scan_view import add_filed_issues
 from bot.log.file_guard import raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.log.memory import MemoryHistory
@@ -34,7 +35,6 @@ from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.text.mentions import parse_single_item_reference
-from bot.vocabulary import Index, Instant, IssueId, UserId
 
 
 @dataclass(frozen=True, slots=True)

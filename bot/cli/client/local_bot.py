@@ -5,6 +5,7 @@ from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.config.folder import (
     find_ledger_to_read,
@@ -15,7 +16,6 @@ from bot.config.folder import (
 )
 from bot.config.installation import find_installation
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir
-from bot.errors import Misconfigured, Outage
 
 _LOOPBACK_BY_WILDCARD = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
 

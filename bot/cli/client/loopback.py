@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 import httpx
 
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.local_bot import read_bot_address, read_terminal_token
-from bot.errors import Outage, UserMistake
 
 REQUEST_TIMEOUT_SECONDS = 40.0
 """The time to wait for the bot's answer. It is longer than the bot itself waits for a decision."""

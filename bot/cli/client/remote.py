@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
+from bot.basics.errors import EcosError, Misconfigured, UserMistake
 from bot.cli.client import local_bot
 from bot.cli.client.worktree import derive_worktree_name
 from bot.config.folder import get_ledger_path
@@ -20,7 +21,6 @@ from bot.config.installation import add_installation_to_environment
 from bot.config.messaging import read_remote_settings
 from bot.config.settings_file import read_settings_file
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import EcosError, Misconfigured, UserMistake
 
 if TYPE_CHECKING:
     from bot.api.rpc.client import HttpxRpcClient

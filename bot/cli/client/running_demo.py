@@ -14,10 +14,10 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from bot.basics.errors import Outage
 from bot.config.folder import get_bot_address_path, get_ledger_path, is_folder_of_server
 from bot.config.installation import find_installation
 from bot.config.variables import DEFAULT_DATA_DIR
-from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
 from bot.system.places import get_state_folder

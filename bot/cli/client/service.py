@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import cast
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.client.loopback import send_operator_request
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport, PollingReport

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from threading import Thread
 
 from bot.api.shared_socket import SharedSocket
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 
 STOP_TIMEOUT_SECONDS = 15.0
 """The time that a member gets to stop before it is ended by force."""

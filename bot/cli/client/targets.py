@@ -6,11 +6,11 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.cli.output.formatting import strip_punctuation
 from bot.config.programs import read_program_output
 from bot.config.values import quote_for_error
-from bot.errors import Misconfigured
-from bot.vocabulary import RepoName
 
 TARGET_SYNTAX_ADVICE = "write OWNER, OWNER/REPO, 'OWNER/REPO#12', or an address on GitHub"
 _OWNER, _REPO = r"(?P<owner>[A-Za-z0-9][\w-]{0,38})", r"(?P<repo>(?!\.\.?(?:[/#]|$))[\w.-]{1,100}?)"

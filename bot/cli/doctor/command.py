@@ -9,6 +9,8 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Duration
 from bot.cli.checkup import deliveries, machine, polling, registration, runners
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
@@ -44,7 +46,6 @@ from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import get_ledger_path, get_settings_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import describe_missing_feature
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
@@ -56,7 +57,6 @@ from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_sta
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.system.terminal import substitute_program_name
-from bot.vocabulary import Duration
 
 _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
 """The subjects whose findings mean nothing for a PBFT member that has never run."""

@@ -9,6 +9,8 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import IssueRef
 from bot.cli.client.ledger import is_served_as_user, open_ledger_view_or_empty
 from bot.cli.client.targets import ScanTarget, parse_target
 from bot.cli.init import files
@@ -29,11 +31,9 @@ from bot.config.installation import remember_installation
 from bot.config.policy import describe_policy_deletions, parse_repository_pattern, parse_topic, read_policy
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN_ADVICE
-from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import RepositorySelection, is_selected
 from bot.system.terminal import format_program_invocation, get_program_name, has_terminal
-from bot.vocabulary import IssueRef
 
 POLICY_VARIABLE = "ECOS_ECOSYSTEM"
 START_ARGUMENTS = "serve --poll"

@@ -12,17 +12,17 @@ from pathlib import Path
 
 import yaml
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import IssueRef
 from bot.config.document import parse_document
 from bot.config.folder import get_settings_path, make_data_folder
 from bot.config.policy import parse_policy
 from bot.config.settings import Settings
 from bot.config.settings_file import render_updated_settings_file
 from bot.config.variables import GITHUB_API
-from bot.errors import Misconfigured
 from bot.record.policy import Policy, RepositorySelection
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import write_private_file
-from bot.vocabulary import IssueRef
 
 POLICY_FILE_NAME = "ecosystem.yml"
 _POLICY_TEMPLATE = """\

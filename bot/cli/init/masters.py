@@ -3,13 +3,13 @@
 import re
 from collections.abc import Collection, Iterable, Iterator
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueRef, ItemKind, RepoId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import align_columns, collapse_whitespace, format_count
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.rows import ScannedPlan
-from bot.errors import UserMistake
 from bot.system.terminal import get_program_name
-from bot.vocabulary import IssueRef, ItemKind, RepoId
 
 MAX_LISTED_PLANS = 20
 MAX_PROPOSED_PLANS = 5

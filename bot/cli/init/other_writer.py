@@ -3,9 +3,10 @@
 import asyncio
 from collections.abc import Iterable
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DAY, Instant, IssueRef
 from bot.cli.scan.running import ScanClient
 from bot.cli.scan.session import ScanSession
-from bot.errors import Outage
 from bot.github import changes
 from bot.github.objects import to_instant
 from bot.github.own.attribution import parse_observed_text
@@ -13,7 +14,6 @@ from bot.orchestrator.say.wording import format_minute
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.imports import make_scan_installation_id
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Instant, IssueRef
 
 RECENT_WRITE_WINDOW_MS = 7 * DAY
 MAX_CHECKED_REPOSITORIES = 10

@@ -3,18 +3,18 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import IssueRef
 from bot.cli.client.ledger import LedgerView
 from bot.cli.init.files import InitAnswers
 from bot.cli.output.formatting import quote_lines, strip_github_markup
 from bot.cli.scan.session import ScanSession
-from bot.features.rollup.write_planning import choose_roll_up_renderer
+from bot.features.plans.rollup.write_planning import choose_roll_up_renderer
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.proposal import render_adoption_previews
 from bot.orchestrator.scan_view import trust_unknown_writers
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
-from bot.vocabulary import IssueRef
 
 MAX_COMMENT_LINES = 8
 """The number of lines of the previewed comment that are printed. `ecos status` shows all of them."""

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import Visibility
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.client.ledger import LedgerView
 from bot.cli.init.files import InitAnswers
 from bot.cli.scan.session import ScanSession
-from bot.vocabulary import Visibility
 
 
 def list_organizations(session: ScanSession) -> tuple[str, ...]:

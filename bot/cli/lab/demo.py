@@ -18,6 +18,7 @@ import apsw
 import click
 import structlog
 
+from bot.basics.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.lab.stories import (
     AUDITED_STORY,
@@ -36,7 +37,6 @@ from bot.cli.terminal import json_option
 from bot.config.crews import read_crew_settings
 from bot.config.variables import DEMO_CONFIG_VARIABLE, read_variables_with_defaults
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos

@@ -12,6 +12,8 @@ from tempfile import TemporaryDirectory
 from anyio.from_thread import start_blocking_portal
 from immutables import Map
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.client.running_demo import Demo, announce_demo, build_demo_environment
 from bot.cli.init.options import Options
 from bot.cli.lab.sandbox_folder import APP_ID
@@ -30,7 +32,6 @@ from bot.config.variables import (
     REVIEWER_VARIABLE,
 )
 from bot.crews.settings import EXTRACTIVE
-from bot.errors import Misconfigured
 from bot.lab.demo.run import open_sandbox
 from bot.lab.examples.example import Example, build_profile, commit_first_code, install_profile, load_example
 from bot.lab.git_hosting.git_server import serve_git
@@ -47,7 +48,6 @@ from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS, has_terminal
-from bot.vocabulary import RepoName, Visibility
 
 OWNER = "noor"
 _KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)

@@ -16,12 +16,13 @@ from urllib.parse import urlsplit
 import click
 from immutables import Map
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import Permission
 from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import AUDITED_STORY, build_story_error, read_story, resolve_story_path
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group_path
 from bot.config.values import read_key_file, validate_http_url
-from bot.errors import Misconfigured, UserMistake
 from bot.lab.demo.dashboard import port_beside
 from bot.lab.git_hosting.git_server import serve_git
 from bot.lab.sandbox import shell
@@ -37,7 +38,6 @@ from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.signals import create_stop_event
 from bot.system.terminal import WINDOWS, format_command_line
-from bot.vocabulary import Permission
 
 DEFAULT_PORT = 8030
 

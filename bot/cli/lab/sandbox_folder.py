@@ -11,11 +11,11 @@ from urllib.parse import quote, urlsplit
 
 import yaml
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_app_key_path, get_settings_path, list_private_files
 from bot.config.plain_text import read_text
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings_file import render_settings_file
-from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.seed import new_key
 from bot.lab.sandbox.web.oauth import admins

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import click
 
-from bot.errors import Misconfigured, UserMistake
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stories.story import Story, load_story
 
 SHOWCASE_STORY = "showcase"

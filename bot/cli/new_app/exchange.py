@@ -5,7 +5,7 @@ from urllib.parse import quote, urlsplit
 
 import httpx
 
-from bot.errors import Outage, UserMistake
+from bot.basics.errors import Outage, UserMistake
 from bot.github.objects import GitHubAccount, ObjectWithId, parse_shape, to_actor
 from bot.system.network.clients import create_client
 

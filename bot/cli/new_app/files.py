@@ -5,10 +5,10 @@ from collections.abc import Mapping
 from errno import EEXIST
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.folder import get_app_key_path, get_settings_path, make_data_folder
 from bot.config.settings_file import read_settings_file, render_updated_settings_file
-from bot.errors import Misconfigured
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import create_private_file
 

@@ -3,11 +3,11 @@
 import os
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.cli.init.files import POLICY_FILE_NAME, InitAnswers, save_settings
 from bot.cli.new_app.manifest import PlannedApp
 from bot.config.folder import get_ledger_path
 from bot.config.settings import Settings
-from bot.errors import Misconfigured
 from bot.record.policy import RepositorySelection
 
 _MERGE_SECTION = """

@@ -9,10 +9,10 @@ from urllib.parse import quote, urlsplit
 
 import yaml
 
+from bot.basics.errors import Misconfigured
 from bot.cli.new_app.account import AccountKind
 from bot.config.dashboard import SIGN_IN_CALLBACK_PATH, SUGGESTED_DASHBOARD_PORT, describe_sign_in_limit
 from bot.config.values import validate_http_url
-from bot.errors import Misconfigured
 from bot.github.app_permissions import MERGE_PERMISSIONS
 
 MAX_APP_NAME_LENGTH = 34

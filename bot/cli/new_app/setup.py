@@ -19,6 +19,7 @@ from urllib.parse import parse_qs, urlsplit
 import click
 
 from bot.api.server import HttpServer, get_socket_url
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.new_app import files, first_policy
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
@@ -37,7 +38,6 @@ from bot.config.folder import get_app_key_path, get_settings_path
 from bot.config.settings import Settings, read_settings
 from bot.config.settings_file import read_settings_file
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
 DEFAULT_PORT = 8027

@@ -17,9 +17,9 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.routing import Route
 
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.new_app.exchange import RegisteredApp, exchange_code
 from bot.cli.new_app.manifest import PlannedApp
-from bot.errors import Outage, UserMistake
 
 CALLBACK_PATH = "/created"
 _PACKAGE_DIR = Path(__file__).parent

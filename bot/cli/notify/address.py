@@ -5,11 +5,11 @@ from collections.abc import Mapping
 
 import click
 
+from bot.basics.errors import Misconfigured
 from bot.cli.output.formatting import print_safe_text
 from bot.config.notify import split_addresses
 from bot.config.plain_text import strip_quotes
 from bot.config.variables import NOTIFY_VARIABLE, is_credential
-from bot.errors import Misconfigured
 from bot.system.network.messages import Request, run_apprise
 
 EXAMPLES = "windows://, ntfys://ntfy.sh/TOPIC or mailtos://USER:PASSWORD@example.org"

@@ -6,18 +6,18 @@ from contextlib import suppress
 
 import structlog
 
+from bot.basics.vocabulary import Instant, RepoId
 from bot.cli.notify.address import select_sender_variables
 from bot.cli.notify.outbox import Outbox
 from bot.cli.notify.record import AddressRecord, hash_address, load_records, save_records
 from bot.cli.notify.wording import render_message
 from bot.config.notify import read_notify_addresses
 from bot.config.variables import get_data_dir
-from bot.features.awareness.needs import Entry
-from bot.features.awareness.news.events import TURNED_ON, Event, list_events
+from bot.features.oversight.awareness.needs import Entry
+from bot.features.oversight.awareness.news.events import TURNED_ON, Event, list_events
 from bot.orchestrator.say.audience import Audience
 from bot.system.network.messages import Request, run_apprise
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Instant, RepoId
 
 CLOSE_TIMEOUT_SECONDS = 5
 """How long a stop waits for the messages that are on their way."""

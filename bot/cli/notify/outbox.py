@@ -2,11 +2,11 @@
 
 from collections.abc import Sequence
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
+from bot.basics.vocabulary import Duration, Instant
 from bot.cli.notify.record import AddressRecord
-from bot.features.awareness.news.events import Event
-from bot.features.awareness.news.tracker import NewsTracker
-from bot.vocabulary import Duration, Instant
+from bot.features.oversight.awareness.news.events import Event
+from bot.features.oversight.awareness.news.tracker import NewsTracker
 
 FIRST_RETRY_DELAY = Duration(15_000)
 MAX_RETRY_DELAY = Duration(15 * 60_000)

@@ -7,7 +7,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.config.folder import get_notifications_path
-from bot.features.awareness.news.tracker import NewsRecord
+from bot.features.oversight.awareness.news.tracker import NewsRecord
 from bot.record.plain import from_plain, to_plain
 from bot.system.files import replace_file
 from bot.system.private_files import write_private_file

@@ -2,15 +2,15 @@
 
 from collections.abc import Sequence
 
-from bot.features.awareness.needs import NeedKind
-from bot.features.awareness.news.events import Event
-from bot.features.awareness.news.texts import format_roll_up_url
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.basics.vocabulary import DraftId, IssueId
+from bot.features.oversight.awareness.needs import NeedKind
+from bot.features.oversight.awareness.news.events import Event
+from bot.features.oversight.awareness.news.texts import format_roll_up_url
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.repo_settings import resolve_settings
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import DraftId, IssueId
 
 TEXTS = MessageTemplates(__file__)
 

@@ -13,14 +13,14 @@ from pathlib import Path
 import httpx
 
 from bot.api.shared_socket import SharedSocket
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_TIMEOUT_SECONDS
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.folder import get_bot_address_path, get_local_group_path
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, Outage
 from bot.record.plain import from_plain
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import ensure_private_file

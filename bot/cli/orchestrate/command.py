@@ -12,6 +12,7 @@ import click
 
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.admin import group
 from bot.cli.admin.group_init import (
     add_etcd_options,
@@ -36,7 +37,6 @@ from bot.config.folder import get_bot_address_path, get_local_group_path, make_d
 from bot.config.group import EtcdAddress, parse_member_name
 from bot.config.settings import read_settings
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
-from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_private_key
 from bot.runner.agents.profiles import list_user_profile_names
 from bot.system.terminal import WINDOWS

@@ -12,7 +12,8 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.admin.group_init import NO_ETCD_WITH_PBFT, init_group, init_pbft_group
 from bot.cluster.etcd.founding import check_cluster
 from bot.cluster.group.changes import MAX_ETCD_MEMBERS, MAX_RAFT_MEMBERS
@@ -30,7 +31,6 @@ from bot.config.folder import (
 )
 from bot.config.group import EtcdAddress, parse_host_and_port, read_group_file
 from bot.config.pbft import EXECUTOR_NAME, FIXED_MEMBERS_MESSAGE, PbftFile, read_member_file
-from bot.errors import Misconfigured, Outage
 from bot.system.files import sync_to_disk as sync_file
 from bot.system.locks import lock_open_file
 

@@ -4,13 +4,13 @@ import time
 from collections.abc import Mapping, Sequence
 
 from bot.api.shared_socket import SharedSocket
+from bot.basics.errors import Misconfigured
 from bot.cli.orchestrate.child import MemberProcess
 from bot.cli.orchestrate.supervisor import LEADERLESS_GRACE_S, TOO_FEW_MEMBERS_MESSAGE, GroupSupervisor
 from bot.cluster.group.status import render_group_summary
 from bot.config.crews import INHERITED_VARIABLES
 from bot.config.pbft import EXECUTOR_NAME
 from bot.consensus.pbft.committee import compute_quorum_size
-from bot.errors import Misconfigured
 
 _REPLICA_VARIABLES = (
     *("ECOS_APP_ID", "ECOS_WEBHOOK_SECRET", "ECOS_GITHUB_API_URL", "ECOS_DATA_DIR"),

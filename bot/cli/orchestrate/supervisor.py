@@ -10,6 +10,7 @@ import httpx
 
 from bot.api.server import get_socket_url
 from bot.api.shared_socket import SharedSocket
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.admin import group
 from bot.cli.client import local_bot
 from bot.cli.orchestrate.child import MemberProcess, RunnerProcess
@@ -19,7 +20,6 @@ from bot.cluster.group.local import LocalGroup, allocate_local_seats
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.folder import get_bot_address_path, get_local_group_path
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.private_files import write_private_file
 from bot.system.signals import add_stop_signal_handler
 

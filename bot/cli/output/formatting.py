@@ -12,11 +12,11 @@ from typing import Any
 import click
 from immutables import Map
 
+from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
 from bot.text.bot_address import is_hidden_character
-from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 
 MILLISECONDS_PER_UNIT = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
 _SURROUNDING_PUNCTUATION = ".,;:!?()[]<>"

@@ -5,8 +5,8 @@ from typing import TypeVar
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.output.formatting import print_safe_text, wants_json
-from bot.errors import Misconfigured, UserMistake
 
 ParsedAnswer = TypeVar("ParsedAnswer")
 

@@ -4,8 +4,8 @@ import re
 import sys
 from datetime import UTC, datetime
 
+from bot.basics.vocabulary import Instant
 from bot.system.local_time import to_local_time
-from bot.vocabulary import Instant
 
 _QUOTE_OR_UTC_TIME = re.compile(
     r"(`+).*?\1|(?P<minute>\d{4}-\d\d-\d\d[ T]\d\d:\d\d)(?P<seconds>:\d\d(?:\.\d+)?)?(?:Z| UTC)\b"

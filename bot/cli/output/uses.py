@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from itertools import groupby
 
-from bot.features.plan_finder.uses.report import UseRow
+from bot.features.upkeep.plan_finder.uses.report import UseRow
 
 
 def format_uses(rows: Sequence[UseRow]) -> list[str]:

@@ -4,14 +4,14 @@ from collections.abc import Mapping
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.client.remote import call_as_operator
 from bot.cli.operations import read_text_argument
 from bot.cli.output.formatting import show_result, strip_punctuation
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
-from bot.errors import UserMistake
-from bot.features.claims.operations import ANSWER
-from bot.features.claims.tools.arguments import Answer
+from bot.features.agents.tools.operations import ANSWER
+from bot.runner_api.agent_tools import Answer
 
 
 @click.command("answer")

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Language
 from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
@@ -14,23 +16,21 @@ from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
 from bot.cli.plans.drafting import parse_command_words
 from bot.commands.parser import parse_terminal_command
-from bot.errors import UserMistake
-from bot.features.drafts.commands import Approve
-from bot.features.drafts.needs import list_candidate_drafts
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
-from bot.features.preflight.report import BaseTest, Preflight, PreflightRequest, Problem
-from bot.features.preflight.texts import describe_finding, describe_settings, join_repeated_findings
-from bot.features.runs.arguments import Together
-from bot.features.runs.operations import TOGETHER
-from bot.features.runs.service.requesting import preselect_together
-from bot.features.split.comment import WrittenIssue, parse_proposal
-from bot.features.split.earlier_work.proposed import describe_proposed_waits
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.agents.runs.service.requesting import preselect_together
+from bot.features.agents.split.comment import WrittenIssue, parse_proposal
+from bot.features.agents.split.earlier_work.proposed import describe_proposed_waits
+from bot.features.oversight.preflight.texts import describe_finding, describe_settings, join_repeated_findings
+from bot.features.plans.drafts.commands import Approve
+from bot.features.plans.drafts.needs import list_candidate_drafts
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.record.draft import CrewFault, DraftPurpose
+from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem
+from bot.runner_api.runs import Together
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
-from bot.vocabulary import Language
 
 _NOT_APPROVED = "Nothing was approved. The proposal stays open for another `ecos approve`."
 TOGETHER_OPTION = click.Option(

@@ -6,6 +6,7 @@ from typing import TypedDict
 
 import click
 
+from bot.basics.vocabulary import DAY, Instant, IssueRef
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_facts
 from bot.cli.output.formatting import parse_since_option, print_safe_text, show_result, wants_json, warn_if_stale
@@ -14,16 +15,21 @@ from bot.cli.output.times import format_duration, format_output_time, localize_t
 from bot.cli.terminal import json_option, pass_environment
 from bot.config.folder import get_sleeps_path
 from bot.config.variables import get_data_dir
-from bot.features.awareness.needs import Entry, collect_needs, describe_entry, list_advice, select_brief_entries
-from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
-from bot.features.awareness.signal import FIGURE_NAMES
-from bot.features.runs.turn import TurnCause
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.oversight.awareness.needs import (
+    Entry,
+    collect_needs,
+    describe_entry,
+    list_advice,
+    select_brief_entries,
+)
+from bot.features.oversight.awareness.ranking import format_silence_command, list_signals, list_silences
+from bot.features.oversight.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.sleeps import Sleep, load_sleeps
-from bot.vocabulary import DAY, Instant, IssueRef
 
 
 @click.command("brief")

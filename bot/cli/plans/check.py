@@ -7,6 +7,8 @@ from time import sleep
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import CheckLevel, IssueId, IssueRef, ItemKind, RepoName, UserId
 from bot.cli.client.dry_run import DryRun, SendCall, open_read_only_github
 from bot.cli.output.formatting import show_result, strip_github_markup, strip_punctuation
 from bot.cli.plans.thread_reader import ThreadReader
@@ -15,7 +17,6 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import find_user_token, refuse_token_redirect
-from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import BearerToken, parse_configured_token
 from bot.github.client import HttpGitHub
 from bot.github.limits import is_rate_limited
@@ -36,7 +37,6 @@ from bot.system.clock import wall_clock
 from bot.text.escape import escape_for_github
 from bot.text.mentions import parse_single_item_reference
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import CheckLevel, IssueId, IssueRef, ItemKind, RepoName, UserId
 
 Environment = Mapping[str, str]
 _JSON_FIELDS = ("name", "conclusion", "title", "summary")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import click
 
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.checkout import complete_item
@@ -14,9 +15,8 @@ from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import align_columns, print_safe_text, show_result, strip_punctuation
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
-from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import ListPlanPulls
-from bot.features.merging.operations import PULLS_OPERATION
+from bot.features.pulls.merging.arguments import ListPlanPulls
+from bot.features.pulls.merging.operations import PULLS_OPERATION
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.program import check_git_version
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder

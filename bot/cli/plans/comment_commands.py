@@ -12,6 +12,8 @@ from typing import Any
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Permission, UserId
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.service import fetch_bot_report
@@ -28,8 +30,7 @@ from bot.commands.catalogue import list_command_specs
 from bot.commands.command import CommandMistake
 from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
-from bot.errors import UserMistake
-from bot.features.checks.plan import PlanShown
+from bot.features.oversight.review.plan_command import PlanShown
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
@@ -41,7 +42,6 @@ from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
 from bot.record.plain import to_plain
 from bot.system.clock import wall_clock
-from bot.vocabulary import Permission, UserId
 
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.checks.review_data import Conversation
+from bot.features.oversight.review.data import Conversation
 
 
 def format_conversation(conversation: Conversation) -> Iterator[str]:

@@ -3,12 +3,12 @@
 import time
 from collections.abc import Mapping
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DraftId, Language
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.output.formatting import print_safe_text
-from bot.errors import Outage
-from bot.features.drafts.table import AGENT_STAGES, OPEN_DRAFTS, Draft, compute_draft_progress
-from bot.features.drafts.texts import describe_activity
-from bot.vocabulary import DraftId, Language
+from bot.features.plans.drafts.table import AGENT_STAGES, OPEN_DRAFTS, Draft, compute_draft_progress
+from bot.features.plans.drafts.texts import describe_activity
 
 NO_PROGRESS_TIMEOUT_SECONDS = 600
 """The waiting fails if a draft makes no progress for this long."""

@@ -7,6 +7,9 @@ from typing import Any
 import click
 
 from bot.api.arguments import Outcome
+from bot.app.operations import LIST_JOBS
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import DraftId, Language
 from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
 from bot.cli.client.ledger import get_app_or_default, open_ledger_reader, open_ledger_view, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
@@ -25,18 +28,16 @@ from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
 from bot.config.variables import NO_AGENT
-from bot.errors import Outage, UserMistake
-from bot.features.drafts.inbounds import CrewReported, make_report_cause
-from bot.features.drafts.messages import DraftingConfirmed
-from bot.features.drafts.research.bibliography import TEXTS
-from bot.features.drafts.research.references import find_references, find_unparsed_entries
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.drafts.texts import explain_crew_fault, has_checkboxes
-from bot.features.split.texts import TEXTS as SPLIT_TEXTS
-from bot.features.split.texts import EmptyPlanClosed
+from bot.features.agents.split.texts import TEXTS as SPLIT_TEXTS
+from bot.features.agents.split.texts import EmptyPlanClosed
+from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
+from bot.features.plans.drafts.messages import DraftingConfirmed
+from bot.features.plans.drafts.research.bibliography import TEXTS
+from bot.features.plans.drafts.research.references import find_references, find_unparsed_entries
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.texts import explain_crew_fault, has_checkboxes
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
-from bot.operations import LIST_JOBS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import did_decision_take_effect, read_cause_events
@@ -50,7 +51,6 @@ from bot.state.views import get_issue_ref
 from bot.system.terminal import get_program_name
 from bot.text.escape import quote_as_code
 from bot.text.section import find_section, strip_sections
-from bot.vocabulary import DraftId, Language
 
 POLL_INTERVAL_SECONDS = 0.25
 NO_WORKER_TIMEOUT_SECONDS = 2

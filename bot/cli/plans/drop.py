@@ -6,15 +6,15 @@ from functools import partial
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.agents.local_jobs import do_own_jobs
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
-from bot.errors import UserMistake
-from bot.features.runs.drop_arguments import DropIssue, DropPreview, DropProgress, FollowDrop
-from bot.features.runs.operations import DROP, FOLLOW_DROP
+from bot.features.agents.runs.operations import DROP, FOLLOW_DROP
+from bot.runner_api.drops import DropIssue, DropPreview, DropProgress, FollowDrop
 from bot.system.terminal import has_terminal
 
 POLL_INTERVAL_SECONDS = 0.5

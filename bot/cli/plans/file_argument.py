@@ -5,13 +5,13 @@ import re
 from pathlib import Path
 from urllib.parse import unquote
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.client.targets import find_checkout_repository, parse_target
 from bot.cli.plans.sentence_argument import SENTENCE_HINT, find_similar_file
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
-from bot.errors import Misconfigured, UserMistake
-from bot.features.plan_files.arguments import FileNamed
-from bot.features.plan_files.plan_text import build_plan_text
-from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.plan_files.arguments import FileNamed
+from bot.features.agents.plan_files.plan_text import build_plan_text
+from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 
 MIN_SUGGESTION_SIMILARITY = 0.75
 _FILE_URL = re.compile(

@@ -5,12 +5,13 @@ from pathlib import Path
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.output.formatting import parse_time_option, show_result
 from bot.cli.output.uses import format_uses
 from bot.cli.terminal import json_option, pass_environment
-from bot.errors import Misconfigured, UserMistake
-from bot.features.plan_finder.uses.report import UseRow, describe_uses
+from bot.features.upkeep.plan_finder.uses.report import UseRow, describe_uses
 from bot.lab.sandbox.mermaid import draw
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
@@ -19,7 +20,6 @@ from bot.state.feature_tables.uses import list_unread_repositories, list_uses
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.system.private_files import ensure_private_file
-from bot.vocabulary import IssueId
 
 _SVG_STYLESHEET = """<style>
 svg { background: #fff; font: 13px system-ui, sans-serif }

@@ -7,7 +7,7 @@ from pathlib import Path
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import print_safe_text
 from bot.config.plain_text import NotTextError, read_text, strip_quotes
-from bot.features.split.by_agent.neighbours import select_neighbours
+from bot.features.agents.split.by_agent.neighbours import select_neighbours
 from bot.record.readings import InputFile
 from bot.runner.reading.attachments import Attachments, save_attachments
 from bot.text.credential_files import redact_file_for_model

@@ -8,6 +8,7 @@ from functools import partial
 
 import click
 
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.agents.local_offers import list_local_offers
 from bot.cli.client.awake import SleepGuard
 from bot.cli.client.checkout import complete_item
@@ -24,8 +25,8 @@ from bot.cli.plans.merge_summary import describe_shared_lines, describe_summary,
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
-from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import (
+from bot.features.agents.runs.operations import LIST
+from bot.features.pulls.merging.arguments import (
     MAX_DETAILED_PULLS,
     MERGING_OFF_MESSAGE,
     UNREADABLE_STAGE,
@@ -36,10 +37,9 @@ from bot.features.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
-from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
-from bot.features.merging.policy_key import turn_on_merging
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST
+from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.policy_key import turn_on_merging
+from bot.runner_api import runs
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 from bot.text.equal_diffs import group_repeated

@@ -19,19 +19,19 @@ from bot.cli.plans.review import (
 )
 from bot.cli.plans.stage import find_stage, format_headline
 from bot.cli.plans.turns import describe_turns, list_turn_rows
-from bot.features.awareness.stage.position import PlanCondition
-from bot.features.awareness.stage.usage import sum_plan_usage
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.plan import PlanShown, render_partly_merged_cycle
-from bot.features.checks.plan_comment.evidence import PlanEvidence
-from bot.features.checks.rendering import TEXTS
-from bot.features.checks.review_data import MissingIssue, PullReview, Review
-from bot.features.checks.review_groups import keep_doubts
-from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
-from bot.features.merging.prediction import predict_from_state
-from bot.features.merging.prediction_texts import explain_order
-from bot.features.runs.turn import Mover, TurnCause
-from bot.features.runs.verdicts.rule import Verdict
+from bot.features.agents.runs.turn import Mover, TurnCause
+from bot.features.oversight.awareness.stage.position import PlanCondition
+from bot.features.oversight.awareness.stage.usage import sum_plan_usage
+from bot.features.oversight.review.data import MissingIssue, PullReview, Review
+from bot.features.oversight.review.groups import keep_doubts
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.oversight.review.plan_command import PlanShown, render_partly_merged_cycle
+from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
+from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.features.pulls.checks.rendering import TEXTS
+from bot.features.pulls.merging.prediction import predict_from_state
+from bot.features.pulls.merging.prediction_texts import explain_order
+from bot.findings.of_commits import Verdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record.draft import DraftPurpose

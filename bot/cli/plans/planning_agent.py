@@ -5,12 +5,12 @@ from collections.abc import Callable, Mapping
 from contextlib import aclosing
 from functools import partial
 
+from bot.basics.errors import Misconfigured
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.config.variables import PLANNER_VARIABLE
-from bot.errors import Misconfigured
 from bot.system.tasks import cancel_and_wait
 
 POLL_INTERVAL_SECONDS = 0.25

@@ -4,11 +4,11 @@ import time
 from collections.abc import Mapping
 from urllib.parse import urlsplit
 
+from bot.basics.vocabulary import DraftId
 from bot.cli.client.ledger import open_ledger_view
 from bot.config.folder import get_dashboard_address_path
 from bot.config.variables import get_data_dir
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.vocabulary import DraftId
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 
 _WAITS_FOR_COMMENT_SECONDS = (0, 0.25, 0.5, 1, 2)
 

@@ -3,13 +3,13 @@
 import re
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import Language
 from bot.cli.output.formatting import format_count, quote_lines, strip_github_markup
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_table import list_issues_by_key, show_issue_table
-from bot.features.split import comment
-from bot.features.split.names import split_repository_field
-from bot.features.split.texts import TEXTS
-from bot.vocabulary import Language
+from bot.features.agents.split import comment
+from bot.features.agents.split.names import split_repository_field
+from bot.features.agents.split.texts import TEXTS
 
 _LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
 

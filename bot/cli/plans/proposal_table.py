@@ -3,13 +3,13 @@
 import re
 from itertools import filterfalse
 
+from bot.basics.vocabulary import Language
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_table
-from bot.features.split import comment
-from bot.features.split.names import abridge_repositories
-from bot.features.split.texts import TEXTS
+from bot.features.agents.split import comment
+from bot.features.agents.split.names import abridge_repositories
+from bot.features.agents.split.texts import TEXTS
 from bot.text.escape import format_code_block
-from bot.vocabulary import Language
 
 _MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a proposal, together with its caption."""

@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
@@ -10,11 +12,9 @@ from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.plans.conversation import format_conversation
 from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_finding
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.checks.conversation import describe_conversation
-from bot.features.checks.plan import SHORT_SHA_LENGTH
-from bot.features.checks.review import describe_review
-from bot.features.checks.review_data import (
+from bot.features.oversight.review.builder import describe_review
+from bot.features.oversight.review.conversation import describe_conversation
+from bot.features.oversight.review.data import (
     DeliveryReview,
     IssueReview,
     MergeProgress,
@@ -24,13 +24,14 @@ from bot.features.checks.review_data import (
     Review,
     UnchangedIssue,
 )
-from bot.features.checks.review_groups import group_verdicts, remove_from_groups
-from bot.features.merging.arguments import CheckSummary, JudgeChecks
-from bot.features.merging.comments.report import CommentReport
-from bot.features.merging.operations import CHECKS_OPERATION
-from bot.features.merging.prediction_data import MergePrediction
-from bot.features.merging.selection import MAX_UNPACED_PULLS
-from bot.features.runs.verdicts.rule import Verdict
+from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
+from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
+from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks
+from bot.features.pulls.merging.comments.report import CommentReport
+from bot.features.pulls.merging.operations import CHECKS_OPERATION
+from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.findings.of_commits import Verdict
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
@@ -39,7 +40,6 @@ from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
 from bot.text.equal_diffs import group_equal
-from bot.vocabulary import IssueId
 
 CHECKS_TIMEOUT_SECONDS = 15
 

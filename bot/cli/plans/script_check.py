@@ -2,11 +2,11 @@
 
 from collections.abc import Mapping
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_dashboard_address_path
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, UserMistake
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.profiles.recorded import load_local_script
 

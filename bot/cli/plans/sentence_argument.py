@@ -5,8 +5,8 @@ import re
 from difflib import get_close_matches
 from pathlib import Path
 
+from bot.basics.errors import UserMistake
 from bot.config.plain_text import strip_quotes
-from bot.errors import UserMistake
 
 MIN_NAME_SIMILARITY = 0.85
 MAX_FILE_NAME_CHARS = 255

@@ -5,6 +5,7 @@ from functools import partial
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.summary import build_all_option
 from bot.cli.plans.drafting import parse_command_words, show_reply
@@ -13,8 +14,7 @@ from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
-from bot.errors import UserMistake
-from bot.features.split.choice.selectors import split_repository_names
+from bot.features.agents.split.choice.selectors import split_repository_names
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 

@@ -14,10 +14,10 @@ from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
 from bot.config.variables import NO_AGENT, PLANNER_VARIABLE
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
-from bot.features.plan_files.operations import PREVIEW, WRITE
-from bot.features.split.planner_choice import choose_planning_profile
+from bot.features.agents.plan_files.arguments import FileConfirmed, FileNamed, MasterIssuePreview
+from bot.features.agents.plan_files.operations import PREVIEW, WRITE
+from bot.features.agents.split.planner_choice import choose_planning_profile
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.views import get_issue_ref
 from bot.system.terminal import get_program_name, shell_join

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import click
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.client.checkout import find_github_host
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.targets import find_checkout_repository
@@ -18,12 +19,11 @@ from bot.cli.plans.drafting import CommandReply
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
-from bot.errors import Misconfigured, UserMistake
-from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview
-from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
-from bot.features.plan_files.typed_text import clean_typed_text
-from bot.features.preflight.report import PreflightRequest
-from bot.features.split.choice.selectors import LeftOutReason, split_repository_names
+from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview
+from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
+from bot.features.agents.plan_files.typed_text import clean_typed_text
+from bot.features.agents.split.choice.selectors import LeftOutReason, split_repository_names
+from bot.runner_api.preflight import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 
 _YES = ("y", "yes", "o", "oui")

@@ -2,16 +2,16 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.times import format_duration
-from bot.features.awareness.stage.description import StageDescription, describe_plan_stage
-from bot.features.awareness.stage.finder import StageFinder
-from bot.features.awareness.stage.position import PlanCondition
-from bot.features.awareness.stage.usage import PlanUsage
+from bot.features.oversight.awareness.stage.description import StageDescription, describe_plan_stage
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.position import PlanCondition
+from bot.features.oversight.awareness.stage.usage import PlanUsage
 from bot.orchestrator.why.bot_report import BotReport
 from bot.system.clock import wall_clock
-from bot.vocabulary import IssueId
 
 _CONDITIONS_NAMED_BY_HEADLINE = (
     PlanCondition.PLANNING,

@@ -5,6 +5,7 @@ from typing import Any, TypedDict
 
 import click
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import list_invalid_config_files
 from bot.cli.client.ledger import LedgerView, open_ledger_view
@@ -32,11 +33,11 @@ from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.awareness.stage.description import StageDescription
-from bot.features.awareness.stage.usage import sum_plan_usage
-from bot.features.merging.harms import describe_harmful_landings
-from bot.features.runs.turn import TurnCause
-from bot.features.runs.turns.finder import TurnFinder
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.features.oversight.awareness.stage.description import StageDescription
+from bot.features.oversight.awareness.stage.usage import sum_plan_usage
+from bot.features.pulls.merging.harms import describe_harmful_landings
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
@@ -57,7 +58,6 @@ from bot.state.views import (
     list_parked_causes,
 )
 from bot.system.terminal import get_program_name
-from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import compute_progress
 from bot.work.texts import list_reason_texts
 

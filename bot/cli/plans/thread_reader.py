@@ -9,6 +9,17 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import (
+    CheckLevel,
+    DeliveryId,
+    InstallationId,
+    IssueId,
+    IssueRef,
+    ItemKind,
+    ItemState,
+    Relation,
+    RepoName,
+)
 from bot.cli.client.dry_run import DryRun, run_without_event_loop
 from bot.config.repository_file import build_config_file_record
 from bot.github import listing, reader
@@ -46,17 +57,6 @@ from bot.record.policy import (
 )
 from bot.record.text import SALT_BYTES, Place
 from bot.state.repo_settings import resolve_settings
-from bot.vocabulary import (
-    CheckLevel,
-    DeliveryId,
-    InstallationId,
-    IssueId,
-    IssueRef,
-    ItemKind,
-    ItemState,
-    Relation,
-    RepoName,
-)
 from bot.work.endings import is_done
 
 MAX_EXTRA_THREADS = 20

@@ -4,16 +4,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import TypedDict
 
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
-from bot.features.runs.turn import Mover, TurnCause
-from bot.features.runs.turns.finder import TurnFinder
-from bot.features.runs.turns.texts import render_turn_with_mover
+from bot.features.agents.runs.turn import Mover, TurnCause
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
-from bot.vocabulary import IssueId
 from bot.work.plan import find_remaining_items
 
 

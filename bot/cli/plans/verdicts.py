@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.features.runs.plan_review.report import PlanReviewReport
-from bot.features.runs.verdicts.wording import Remark, WordedVerdict, word_findings, word_unshown_names
+from bot.basics.vocabulary import Language
+from bot.features.agents.runs.plan_review.report import PlanReviewReport
+from bot.findings.wording import Remark, WordedVerdict, word_findings, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.text.escape import quote_as_code
-from bot.vocabulary import Language
 
 
 def format_reasons(verdict: WordedVerdict) -> Iterator[str]:

@@ -6,6 +6,8 @@ from typing import TypedDict
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
@@ -13,8 +15,7 @@ from bot.cli.output.markdown import show_markdown
 from bot.cli.output.times import localize_times
 from bot.cli.plans.turns import TurnRow, list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
-from bot.errors import UserMistake
-from bot.features.runs.facts import BeatCalled
+from bot.features.agents.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import HISTORY_TRACERS, format_timestamp
 from bot.orchestrator.why.cause_history import (
@@ -30,7 +31,6 @@ from bot.record.action import RefreshItemAspect
 from bot.record.message import LinkOriginsShown, StatusShown
 from bot.record.payload import Decided, Received
 from bot.state.views import get_issue_ref
-from bot.vocabulary import IssueId
 
 
 @click.command("why")

@@ -13,11 +13,11 @@ from pathlib import Path
 
 import click
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import DeliveryId, IssueRef
 from bot.cli.output.formatting import print_safe_text
-from bot.errors import Misconfigured
 from bot.record.inbound import ItemWritten, MergeGroupChanged
 from bot.record.text import SALT_BYTES
-from bot.vocabulary import DeliveryId, IssueRef
 from bot.webhooks.translate import Malformed, Texts, TranslatedDelivery, translate
 
 _MESSAGE_ESCAPES = {"%": "%25", "\r": "%0D", "\n": "%0A"}

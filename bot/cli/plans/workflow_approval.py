@@ -4,13 +4,13 @@ from collections.abc import Callable, Mapping, Sequence
 
 import click
 
+from bot.basics.errors import UserMistake
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation
 from bot.config.installation import is_in_agent_run
-from bot.errors import UserMistake
-from bot.features.runs.operations import APPROVE_WORKFLOWS, LIST_WORKFLOWS
-from bot.features.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
+from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST_WORKFLOWS
+from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
 from bot.system.terminal import has_terminal
 
 OPTIONS = (

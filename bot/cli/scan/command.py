@@ -9,6 +9,8 @@ from pathlib import Path
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, get_app_or_default, is_scanned
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.cli.client.targets import find_checkout_repository, parse_target
@@ -36,9 +38,8 @@ from bot.config.installation import find_installation, is_installation_overruled
 from bot.config.settings import read_settings
 from bot.config.values import parse_whole_number
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.plan_finder.report import FileListGap
-from bot.features.plan_finder.uses.report import describe_uses
+from bot.features.upkeep.plan_finder.report import FileListGap
+from bot.features.upkeep.plan_finder.uses.report import describe_uses
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, is_selected
 from bot.state.feature_tables.uses import list_uses
@@ -47,7 +48,6 @@ from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import substitute_program_name
-from bot.vocabulary import IssueId
 
 
 @click.command("scan")

@@ -8,16 +8,16 @@ import re
 from dataclasses import replace
 from urllib.parse import urlsplit
 
+from bot.basics.errors import BrokenInvariant, Outage
+from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.cli.output.times import format_output_time
 from bot.config.user_token import SIGN_IN_ADVICE
-from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import find_repository_in_path, is_repository_blocked
 from bot.github.spending.response_times import MAX_RESPONSE_TIME, ResponseTimes
 from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
-from bot.vocabulary import Duration, Instant, RepoName
 
 MAX_CONCURRENT_REQUESTS = 4
 RETRY_DELAYS_SECONDS = (0.5, 2.0)

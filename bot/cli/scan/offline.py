@@ -3,10 +3,10 @@
 import asyncio
 
 from bot.api.caller import build_caller
+from bot.basics.vocabulary import Permission, ReplicaId, RepoId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.scan.report import is_trusted_author
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import RankedBacklog, list_ready_issues
+from bot.features.agents.tools.backlog import RankedBacklog, list_ready_issues
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
@@ -14,8 +14,8 @@ from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.snapshots import Actor
+from bot.runner_api import agent_tools as tools
 from bot.system.clock import wall_clock
-from bot.vocabulary import Permission, ReplicaId, RepoId
 
 
 class _OfflineGitHub:

@@ -14,8 +14,9 @@ from functools import partial
 
 from immutables import Map
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.cli.scan.scanner import Scanner
-from bot.errors import UserMistake
 from bot.github import listing, reader
 from bot.github.listing import FetchedComment
 from bot.github.native_relations import build_related_items_call, read_related_items
@@ -37,7 +38,6 @@ from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention, count_possible_mentions
-from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.work.plan import find_remaining_items
 from bot.work.status import build_work_for_readers
 

@@ -4,13 +4,13 @@ from collections.abc import Iterable
 from contextlib import suppress
 from functools import partial
 
+from bot.basics.vocabulary import RepoId, Visibility
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.scanner import Scanner
-from bot.features.readers.listing import fetch_reader_change
-from bot.features.readers.short_names import find_revealed_texts
+from bot.features.upkeep.readers.listing import fetch_reader_change
+from bot.features.upkeep.readers.short_names import find_revealed_texts
 from bot.github.reader import NotOffered
 from bot.state.model import State
-from bot.vocabulary import RepoId, Visibility
 
 
 async def record_repository_readers(scanner: Scanner, repositories: Iterable[Found]) -> None:

@@ -5,6 +5,8 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Duration, InstallationId
 from bot.cli.scan.github import ReadOnlyGitHub, ScanInterrupted
 from bot.config.folder import (
     get_app_key_path,
@@ -17,7 +19,6 @@ from bot.config.folder import (
 )
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings_file import read_settings_file
-from bot.errors import Misconfigured
 from bot.github.limits import RateLimits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
@@ -35,13 +36,12 @@ from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
 from bot.record.observed import SCANNER_USER_ID, AppIdentitySeen
 from bot.record.payload import Payload, Received, Unparked
-from bot.replica import DEDUPLICATED_KINDS
+from bot.replica.assembly import DEDUPLICATED_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.system.checked_clock import CheckedClock
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.system.private_files import write_private_file
-from bot.vocabulary import Duration, InstallationId
 
 SCAN_LIMITS = ReplicaLimits(outage=Duration(2_000))
 """The limits of a scan. An event for which GitHub's answer cannot be read is parked soon, since a user is waiting."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Sequence
 
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.cli.scan.rows import (
     GeneralReminder,
     ItemInProgress,
@@ -17,7 +18,9 @@ from bot.cli.scan.rows import (
     WorkGroup,
     WorkTask,
 )
-from bot.features.awareness.needs import (
+from bot.features.agents.claims.texts import render_rank_reasons
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
+from bot.features.oversight.awareness.needs import (
     Entry,
     collect_needs,
     describe_entry,
@@ -25,18 +28,16 @@ from bot.features.awareness.needs import (
     list_needs,
     select_brief_entries,
 )
-from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.ranking import list_signals
-from bot.features.awareness.signal import AwarenessSignal
-from bot.features.claims.texts import render_rank_reasons
-from bot.features.plan_finder.report import (
+from bot.features.oversight.awareness.open_work import OpenWork
+from bot.features.oversight.awareness.ranking import list_signals
+from bot.features.oversight.awareness.signal import AwarenessSignal
+from bot.features.plans.rollup.data import PlanSummary
+from bot.features.upkeep.plan_finder.report import (
     PlanFileLink,
     describe_plan_file,
     list_incomplete_repositories,
     list_plan_files,
 )
-from bot.features.rollup.data import PlanSummary
-from bot.features.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day
 from bot.record.link import Link
@@ -46,7 +47,6 @@ from bot.state.imports import SCANS
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
-from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status

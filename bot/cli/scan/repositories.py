@@ -5,17 +5,17 @@ from datetime import datetime
 from itertools import count
 from urllib.parse import urlsplit
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import FOREVER, InstallationId, Instant, RepoName
 from bot.cli.client.targets import ScanTarget
 from bot.cli.scan.github import ReadOnlyGitHub, extract_error_message
 from bot.config.user_token import SIGN_IN_ADVICE
-from bot.errors import UserMistake
 from bot.github import reader
 from bot.github.objects import GitHubOwner, GitHubRepository, parse_shape, to_instant
 from bot.github.port import Call, GitHubAnswer
 from bot.github.user_token import is_read_only
 from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import RepositorySnapshot
-from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
 
 MAX_PAGES_FOR_SHORT_NAMES = 3
 """How many pages of repositories are read of an owner who is not a target, to learn what short names mean."""

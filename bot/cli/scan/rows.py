@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import Literal, TypedDict, final
 
-from bot.features.plan_finder.report import FileListGap, PlanFileLink
-from bot.features.rollup.data import PlanCounts
-from bot.vocabulary import ItemKind, ItemState, Relation
+from bot.basics.vocabulary import ItemKind, ItemState, Relation
+from bot.features.plans.rollup.data import PlanCounts
+from bot.features.upkeep.plan_finder.report import FileListGap, PlanFileLink
 
 
 class ScannedItem(TypedDict):

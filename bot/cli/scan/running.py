@@ -9,6 +9,7 @@ from tempfile import TemporaryDirectory
 
 import click
 
+from bot.basics.errors import Misconfigured
 from bot.cli.client.ledger import LedgerView, is_served_as_user, open_ledger_view
 from bot.cli.client.targets import ScanTarget
 from bot.cli.output.formatting import format_count, print_safe_text
@@ -23,7 +24,6 @@ from bot.config.folder import get_settings_path
 from bot.config.settings import Settings
 from bot.config.user_token import find_user_token
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.github.app_auth import ANONYMOUS, BearerToken
 from bot.github.client import HttpGitHub
 from bot.github.own.attribution import AuthorRewriter

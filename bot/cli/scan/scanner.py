@@ -7,11 +7,12 @@ from dataclasses import replace
 from functools import cache, partial
 from itertools import permutations
 
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.cli.scan.github import ReadOnlyGitHub
 from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.config.repository_file import build_config_file_record
-from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
-from bot.features.plan_finder.listing import is_file_list_current, update_file_list
+from bot.features.upkeep.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
+from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
@@ -34,7 +35,6 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id
 from bot.state.model import State
 from bot.state.repo_settings import list_all_aliases
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 
 MAX_CONCURRENT_REPOSITORIES = 8
 """How many repositories are read at a time. The limit keeps the number of pages in memory small."""
@@ -225,7 +225,7 @@ class Scanner:
 
     async def record_uses(self, repos: Iterable[RepoId]) -> None:
         """Log which libraries each of ``repos`` uses. Their files must have been listed."""
-        from bot.features.plan_finder.uses import manifests, updater  # noqa: PLC0415 they load all toolchains
+        from bot.features.upkeep.plan_finder.uses import manifests, updater  # noqa: PLC0415 they load all toolchains
 
         traits = {}
         for repo in repos:

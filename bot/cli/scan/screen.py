@@ -12,8 +12,8 @@ from bot.cli.output.formatting import collapse_whitespace, format_count, print_s
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
 from bot.cli.scan.rows import PlanRollUp, ScannedItem, ScannedPlan, ScanSummary, WorkGroup, WorkTask
-from bot.features.plan_finder.facts import ListGapReason
-from bot.features.plan_finder.report import PlanFileLink
+from bot.features.upkeep.plan_finder.facts import ListGapReason
+from bot.features.upkeep.plan_finder.report import PlanFileLink
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
 from bot.work.reasons import WorkStatus

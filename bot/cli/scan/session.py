@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import filterfalse
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, IssueRef, RepoId
 from bot.cli.client.targets import ScanTarget
 from bot.cli.scan.github import ReadOnlyGitHub, ScanInterrupted
 from bot.cli.scan.plans import PlanReader
@@ -15,13 +17,11 @@ from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.cli.scan.scanner import MAX_CONCURRENT_REPOSITORIES, Scanner
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
-from bot.errors import UserMistake
 from bot.orchestrator.inputs import upstream
 from bot.record.inbound import ItemPollDue
 from bot.record.payload import PolicyAdopted
 from bot.record.policy import TRIAL_NAMES
 from bot.state.model import State
-from bot.vocabulary import IssueId, IssueRef, RepoId
 
 ProgressCallback = Callable[[str, int, int | None], None]
 """A function that gets a summary of what a scan has read, the number of finished steps, and their total if known."""

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
+from bot.basics.vocabulary import Instant, RepoId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
@@ -22,7 +23,6 @@ from bot.dashboard.web import Dashboard
 from bot.log.history import HistoryReader
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.vocabulary import Instant, RepoId
 
 LOOPBACK = "127.0.0.1"
 

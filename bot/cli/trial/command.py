@@ -13,6 +13,8 @@ from tempfile import mkdtemp
 
 import click
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.cli.output.formatting import print_safe_text, replace_hidden_characters, show_result, wants_json
 from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal, require_confirmation
@@ -25,7 +27,6 @@ from bot.cli.trial.tutorial import Tutorial
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
-from bot.errors import UserMistake
 from bot.github.watch import watch_github
 from bot.record.policy import TRIAL_NAMES, matches_pattern
 from bot.runner.git.program import check_git_version
@@ -33,7 +34,6 @@ from bot.system.event_loop import new_event_loop
 from bot.system.files import remove_tree
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import WINDOWS
-from bot.vocabulary import RepoName
 
 _ANNOUNCEMENT = """\
 ecos will play its tutorial in {0} and {1} on {host}, in your name. That takes a few minutes.

@@ -7,16 +7,16 @@ from pathlib import Path
 
 import yaml
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.cli.init.files import POLICY_FILE_NAME, InitAnswers
 from bot.cli.terminal import Terminal
 from bot.cli.trial.example import LIBRARY, PROGRAM, build_example
 from bot.cli.trial.repository import TrialRepository, check_settings_and_items
 from bot.config.variables import AGENT_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
 from bot.crews.settings import EXTRACTIVE
-from bot.errors import UserMistake
-from bot.features.preflight.report import Problem
-from bot.features.preflight.rights import check_token_scopes
-from bot.features.preflight.texts import describe_finding
+from bot.features.oversight.preflight.rights import check_token_scopes
+from bot.features.oversight.preflight.texts import describe_finding
 from bot.github.app_auth import UserAuth
 from bot.lab.examples.example import Example, build_profile, install_profile
 from bot.lab.runs.lab import PROFILE
@@ -25,7 +25,7 @@ from bot.runner.git.clone import add_credentials
 from bot.runner.git.program import Git
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
-from bot.vocabulary import RepoName
+from bot.runner_api.preflight import Problem
 
 AGENT_LABEL = "on hold"
 """The label of the trial's issues. It keeps the agents of the person's own ecos away, even if they need no label."""

@@ -5,8 +5,9 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.trial.example import LIBRARY, build_example, is_trial_title, list_written_files
-from bot.errors import Outage, UserMistake
 from bot.github import reader
 from bot.github.objects import GitHubRepository, GitHubShape
 from bot.github.port import Call
@@ -14,7 +15,6 @@ from bot.github.pulls import Send
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.remote import RemoteRepository
-from bot.vocabulary import RepoName, Visibility
 
 MARK_FILE = "ecos-trial.txt"
 _MARK = "`ecos doctor --trial` uses this repository as {role}. Its last run has the number {run}.\n"

@@ -6,8 +6,8 @@ from collections.abc import Callable, Coroutine
 from dataclasses import dataclass, field
 from typing import Literal
 
+from bot.basics.errors import EcosError
 from bot.cli.trial.traffic import Traffic
-from bot.errors import EcosError
 
 DEADLINE_SECONDS = 600
 """The time for one step. It allows for rate limits, and for a busy Windows, where git starts slowly."""

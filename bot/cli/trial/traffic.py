@@ -7,12 +7,12 @@ from dataclasses import dataclass
 
 import httpx
 
+from bot.basics.vocabulary import RepoName
 from bot.github.http import decode_json
 from bot.github.limits import is_rate_limited
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer
 from bot.github.reader import find_repository_in_path
 from bot.system.network.failures import describe_connection_error
-from bot.vocabulary import RepoName
 
 MAX_QUOTED_CHARACTERS = 300
 RECENT_ANSWERS = 30

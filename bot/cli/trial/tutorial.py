@@ -6,39 +6,39 @@ from contextlib import AsyncExitStack, aclosing
 from dataclasses import replace
 from typing import TypeVar
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DraftId, IssueId, Language, RepoName
 from bot.cli.admin.serve import prepare_settings, start_bot
 from bot.cli.agents.local_jobs import LocalJobs, connect_as_operator
 from bot.cli.agents.run import open_side_runner
 from bot.cli.output.formatting import strip_github_markup
 from bot.cli.plans.drafting import send_to_running_bot
 from bot.cli.trial.preparation import TrialInstallation
-from bot.errors import Outage
-from bot.features.awareness.stage.finder import StageFinder
-from bot.features.awareness.stage.position import PlanCondition, PlanPosition
-from bot.features.checks.review import describe_review
-from bot.features.checks.review_data import Review
-from bot.features.claims.operations import ANSWER
-from bot.features.claims.tools.arguments import Answer
-from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.merging.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
-from bot.features.merging.operations import CLOSE_OPERATION, LIST_OPERATION, REQUEST_OPERATION
-from bot.features.plan_files.arguments import TypedPlan, TypedPlanConfirmed
-from bot.features.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
-from bot.features.preflight.operations import CHECK
-from bot.features.preflight.report import PreflightRequest
-from bot.features.runs.arguments import Together
-from bot.features.runs.operations import TOGETHER
-from bot.features.runs.turn import Turn, TurnCause
-from bot.features.runs.turns.texts import render_turn_with_mover
-from bot.features.runs.verdicts.rule import Verdict
+from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed
+from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.agents.runs.turn import Turn, TurnCause
+from bot.features.agents.runs.turns.texts import render_turn_with_mover
+from bot.features.agents.tools.operations import ANSWER
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition
+from bot.features.oversight.preflight.operations import CHECK
+from bot.features.oversight.review.builder import describe_review
+from bot.features.oversight.review.data import Review
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.pulls.merging.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
+from bot.features.pulls.merging.operations import CLOSE_OPERATION, LIST_OPERATION, REQUEST_OPERATION
+from bot.findings.of_commits import Verdict
 from bot.lab.runs.lab import PROFILE
 from bot.orchestrator.say.audience import Audience
 from bot.runner.agents.profiles import load_profile
 from bot.runner.profiles.enrolment import enroll_profile
+from bot.runner_api.agent_tools import Answer
+from bot.runner_api.preflight import PreflightRequest
+from bot.runner_api.runs import Together
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import DraftId, IssueId, Language, RepoName
 
 T = TypeVar("T")
 POLL_INTERVAL_SECONDS = 0.5

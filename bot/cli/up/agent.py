@@ -4,18 +4,18 @@ import os
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace
 from bot.config.variables import NO_AGENT
-from bot.errors import Misconfigured
-from bot.features.claims.barriers import list_agent_issues
-from bot.features.plan_finder.facts import FILE_LISTS
-from bot.features.split.names import can_file_issues
+from bot.features.agents.claims.barriers import list_agent_issues
+from bot.features.agents.split.names import can_file_issues
+from bot.features.upkeep.plan_finder.facts import FILE_LISTS
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
-from bot.vocabulary import RepoName
 from bot.work.status import is_open_issue_in_served_repo
 
 MAX_LISTED_ISSUES = 10

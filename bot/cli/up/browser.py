@@ -4,11 +4,11 @@ import webbrowser
 from collections.abc import Mapping
 from threading import Thread
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_bot_address_path, get_dashboard_address_path
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured, Outage, UserMistake
 
 BROWSER_WAIT_SECONDS = 5
 """How long a second ``ecos up`` waits for the browser to open.

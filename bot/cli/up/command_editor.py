@@ -6,15 +6,15 @@ from collections.abc import Sequence
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.terminal import Terminal
-from bot.errors import Misconfigured
-from bot.features.preflight.report import CommandChange, CommandOffer
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
-from bot.vocabulary import RepoName
+from bot.runner_api.preflight import CommandChange, CommandOffer
 
 if TYPE_CHECKING:
     from bot.runner.profiles.proposed_tests import ProposedTests

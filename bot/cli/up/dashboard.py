@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from bot.api.server import open_listening_socket
+from bot.basics.errors import Misconfigured
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.settings import Settings
-from bot.errors import Misconfigured
 
 
 def restore_dashboard(settings: Settings, memory: DashboardMemory) -> Settings:

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.folder import get_ledger_path, get_operator_token_path, get_settings_path, is_folder_of_server
 from bot.config.installation import find_installation, get_default_data_folder, is_in_agent_run
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir, read_variables_with_defaults
-from bot.errors import Misconfigured
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import has_trusted_owner, make_private_folder, was_made_private
 

@@ -3,6 +3,8 @@
 from collections.abc import Mapping
 from functools import partial
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoName
 from bot.cli.agents.run_tests import confirm_test_proposals, fetch_test_proposals
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.output.formatting import print_safe_text
@@ -16,10 +18,8 @@ from bot.cli.up.agent import (
 )
 from bot.config.settings import read_settings
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
-from bot.errors import Outage
 from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
-from bot.vocabulary import RepoName
 
 MAX_TEST_PROPOSALS = 20
 

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from bot.basics.vocabulary import Language
 from bot.cli.notify.address import select_sender_variables
 from bot.cli.notify.wording import TEXTS
 from bot.cli.up.needs import print_with_time
@@ -14,7 +15,6 @@ from bot.system.disk import BYTES_PER_MB, DISK_NEARLY_FULL_BYTES, find_disk_shor
 from bot.system.network.messages import Request, run_apprise
 from bot.system.signals import create_stop_event
 from bot.system.tasks import cancel_and_wait, wait_for
-from bot.vocabulary import Language
 
 CHECK_INTERVAL_SECONDS = 5
 

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 
 import httpx
 
+from bot.basics.errors import Misconfigured
 from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, READS_CODE_VARIABLE, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import EXTRACTIVE, ModelSettings
-from bot.errors import Misconfigured
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
 

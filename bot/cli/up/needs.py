@@ -7,15 +7,15 @@ import asyncio
 import time
 from collections.abc import Collection
 
-from bot.app import Bot
+from bot.app.wiring import Bot
+from bot.basics.vocabulary import RepoId
 from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, strip_github_markup
-from bot.features.awareness.needs import Entry, NeedKind, describe_entry, list_needs
-from bot.features.runs.turns.live_facts import LiveFacts
+from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry, list_needs
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.system.terminal import substitute_program_name
-from bot.vocabulary import RepoId
 
 MAX_LINES_AT_ONCE = 7
 """The most entries that are printed when several appear together."""

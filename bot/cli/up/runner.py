@@ -4,11 +4,11 @@ import asyncio
 from collections.abc import Mapping
 from contextlib import aclosing, suppress
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.local_jobs import connect_as_operator
 from bot.cli.agents.run import open_side_runner, run_profile
 from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.runner.agents.profiles import load_profile, load_script
 from bot.runner.profiles.enrolment import enroll_profile
 

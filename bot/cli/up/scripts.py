@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable, Mapping
 from importlib import import_module
 
-from bot.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script
 from bot.state.model import State
 from bot.system.tasks import cancel_and_wait

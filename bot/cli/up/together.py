@@ -8,6 +8,8 @@ from collections.abc import Awaitable, Callable, Mapping
 
 import click
 
+from bot.app.lifecycle import Running
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.notify.messenger import Messenger
@@ -26,8 +28,6 @@ from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
 from bot.crews.install_check import check_crewai
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.replica_lifecycle import Running
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE
 from bot.system.event_loop import new_event_loop
 from bot.system.files import remove_file

@@ -4,6 +4,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import Instant, TextId
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway
 from bot.cluster.etcd.keys import Json, KeySpace, build_transaction, get_revision
@@ -21,7 +22,6 @@ from bot.log.errors import Refused
 from bot.log.history import LogSlot
 from bot.record.entry import Proposal
 from bot.record.text import Text
-from bot.vocabulary import Instant, TextId
 
 _ROW_OVERHEAD_BYTES = 40
 _TEXT_ID_BYTES = 66

@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from secrets import token_hex
 from time import monotonic, time
 
+from bot.basics.errors import EcosError
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway, LeaseGone
 from bot.cluster.etcd.keys import ABSENT_KEY, build_transaction, get_first_or_absent
 from bot.cluster.etcd.layout import LEADER_KEY, EtcdEntry
 from bot.cluster.etcd.mirror import LogMirror, wait_for_event
-from bot.errors import EcosError
 from bot.log.errors import NoLeader, NotCommitted
 from bot.log.port import TERM_STARTED, Fence
-from bot.vocabulary import Instant, ReplicaId
 
 LEASE_RENEWAL_SECONDS = 0.5
 """The time between two renewals of the lease."""

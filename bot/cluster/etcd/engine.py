@@ -7,6 +7,7 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from typing import Any, TypeVar
 
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.election import EtcdElection, EtcdTimeouts
 from bot.cluster.etcd.gateway import EtcdGateway
@@ -21,7 +22,6 @@ from bot.log.history import History
 from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Index, Instant, ReplicaId
 
 _Result = TypeVar("_Result")
 

@@ -4,15 +4,15 @@ from collections.abc import Iterator
 
 import httpx
 
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Index
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway, NoEtcd
 from bot.cluster.etcd.keys import ABSENT_KEY, Json, build_transaction, get_first_or_absent
 from bot.cluster.etcd.layout import FOUNDED_KEY, HEAD_KEY, FoundingRecord, Position
 from bot.config.group import EtcdAddress
-from bot.errors import Misconfigured, Outage
 from bot.log.history import ENTRIES_PER_PAGE, History
-from bot.vocabulary import Index
 
 CHECK_TIMEOUT_SECONDS = 5.0
 UPLOAD_TIMEOUT_SECONDS = 30.0

@@ -12,9 +12,9 @@ from typing import Any, cast
 import httpx
 import structlog
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cluster.etcd.keys import Json, KeySpace, Stored
 from bot.config.group import EtcdAddress
-from bot.errors import Misconfigured, Outage
 from bot.log.errors import NoLeader
 from bot.system.tasks import cancel_and_wait
 

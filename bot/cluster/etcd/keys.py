@@ -7,7 +7,7 @@ from base64 import b64decode, b64encode
 from collections.abc import Sequence
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 Json = dict[str, Any]
 

@@ -22,13 +22,13 @@ from typing import TypeVar
 
 import msgspec
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Instant, Term, TextId
 from bot.cluster import frame
-from bot.errors import BrokenInvariant
 from bot.log.history import NO_TERM, START_INDEX
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Entry, Proposal
 from bot.record.text import Text
-from bot.vocabulary import Index, Instant, Term, TextId
 
 FOUNDED_KEY = "founded"
 NOW_PREFIX = "now/"

@@ -8,6 +8,8 @@ from contextlib import suppress
 from dataclasses import replace
 from time import monotonic
 
+from bot.basics.errors import BrokenInvariant, Misconfigured
+from bot.basics.vocabulary import Index, Term, TextId
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway, TooLarge
@@ -22,12 +24,10 @@ from bot.cluster.etcd.layout import (
     FoundingRecord,
     Position,
 )
-from bot.errors import BrokenInvariant, Misconfigured
 from bot.log.history import NO_TERM, Change, History, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.log.tail import LogTail
 from bot.record.text import Text
-from bot.vocabulary import Index, Term, TextId
 
 BATCHES_PER_READ = 2 * WINDOW_BATCHES
 """The most batches that are read at once. It exceeds the window, so the answer to a commit includes the

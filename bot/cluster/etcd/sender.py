@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from secrets import token_hex
 
+from bot.basics.vocabulary import Term
 from bot.cluster.etcd.batch import Batch
 from bot.cluster.etcd.gateway import EtcdGateway
 from bot.cluster.etcd.layout import LEADER_KEY, WINDOW_BATCHES
@@ -18,7 +19,6 @@ from bot.log.admission import MAX_WAITING_PROPOSALS
 from bot.log.errors import NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.history import LogSlot
 from bot.log.port import Receipt
-from bot.vocabulary import Term
 
 
 @dataclass(frozen=True, slots=True, eq=False)

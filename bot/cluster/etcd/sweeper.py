@@ -6,13 +6,13 @@ Keys in etcd say what is left to do, so the next leader continues after a crash.
 import asyncio
 from time import monotonic
 
+from bot.basics.vocabulary import TextId
 from bot.cluster.etcd import layout
 from bot.cluster.etcd.gateway import TRANSACTION_PATH, EtcdGateway
 from bot.cluster.etcd.keys import Stored, build_transaction, get_first_or_absent
 from bot.cluster.etcd.layout import ERASE_PREFIX, LOG_PREFIX, MAX_TEXT_KEYS_PER_TRANSACTION, STAGED_PREFIX, EtcdEntry
 from bot.cluster.etcd.mirror import LogMirror
 from bot.log.history import HistoryReader
-from bot.vocabulary import TextId
 
 SWEEP_INTERVAL_SECONDS = 1.0
 """The time between two searches for texts to delete."""

@@ -4,12 +4,12 @@ import asyncio
 from collections.abc import Callable, Collection
 from contextlib import suppress
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.group.member import REPORT_INTERVAL_SECONDS, GroupMember
 from bot.config.values import quote_for_error
-from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity
 from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
-from bot.vocabulary import ReplicaId
 
 MAX_RAFT_MEMBERS = 7
 MAX_ETCD_MEMBERS = 32

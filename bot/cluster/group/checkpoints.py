@@ -3,11 +3,11 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 
+from bot.basics.vocabulary import Index
 from bot.orchestrator.runtime.recovery import build_snapshot
 from bot.record.group import ReplicaGroupChanged
 from bot.record.payload import Payload, TermStarted
 from bot.state.model import State
-from bot.vocabulary import Index
 
 CHECKPOINT_PERIOD_MS = 600_000
 """The first entry in each span of this length is a checkpoint. So is a new term, and a change of the group."""

@@ -9,6 +9,8 @@ from typing import Any
 
 import yaml
 
+from bot.basics.frozen import replace as changed
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.cluster.etcd.founding import upload_log
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
 from bot.cluster.group.roster import GROUP_ENTRY_KEY
@@ -16,7 +18,6 @@ from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.config.group import AUTHORITY_NAME, EtcdAddress, read_group_file
 from bot.config.plain_text import read_text
-from bot.frozen import replace as changed
 from bot.log.history import Change, History, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.record import codec
@@ -24,7 +25,6 @@ from bot.record.entry import Proposal
 from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private_file
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 
 @dataclass(frozen=True, slots=True)

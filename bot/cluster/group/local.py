@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from secrets import randbelow
 
+from bot.basics.errors import Misconfigured
 from bot.cluster.group.founding import GroupFolder
 from bot.config.folder import LEADER_LINK_NAME
-from bot.errors import Misconfigured
 from bot.record.group import GroupMemberSeat
 
 LOOPBACK = "127.0.0.1"

@@ -10,19 +10,19 @@ from contextlib import suppress
 import structlog
 
 from bot import __version__
+from bot.basics.errors import Misconfigured, NewerLedger, Outage
+from bot.basics.vocabulary import Index, ReplicaId
 from bot.cluster.group.checkpoints import StateCheckpoints, StateHasher, hash_state_in_thread
 from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
 from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
 from bot.cluster.group.versions import VersionCheckedLog, find_common_version
-from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.log.port import ConsensusEngine, Fence
 from bot.messaging.peers import Peers, Removed
 from bot.record import codec
 from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
 from bot.record.payload import Payload
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 from bot.state.model import State
-from bot.vocabulary import Index, ReplicaId
 
 REPORT_INTERVAL_SECONDS = 0.2
 """The time between two reports of a member, and between two steps of the leader."""

@@ -8,9 +8,9 @@ from dataclasses import replace
 from pathlib import Path
 from secrets import randbelow
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import ReplicaId
 from bot.log.history import Change, History
-from bot.vocabulary import ReplicaId
 
 
 def generate_replica_id() -> ReplicaId:

@@ -6,11 +6,11 @@ So a single old or wrong policy file changes nothing.
 import asyncio
 from contextlib import suppress
 
+from bot.basics.errors import Outage
 from bot.cluster.group.member import REPORT_INTERVAL_SECONDS, GroupMember
 from bot.config.policy import refuse_emptied_policy
-from bot.errors import Outage
 from bot.record.policy import Policy
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 
 
 async def adopt_policy_at_startup(member: GroupMember, replica: Replica, policy: Policy | None) -> None:

@@ -2,13 +2,13 @@
 
 from hashlib import sha256
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, ReplicaId
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
-from bot.frozen import dataclass
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.record import codec
 from bot.record.group import SupportedLogVersions
-from bot.vocabulary import Index, ReplicaId
 
 REPORT_TOPIC = "report"
 MAX_ROUNDS_WITHOUT_REPORT = 15

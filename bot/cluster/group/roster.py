@@ -3,10 +3,10 @@
 Every version of ecos must get the same result.
 """
 
+from bot.basics.vocabulary import ReplicaId
 from bot.log.history import HistoryReader
 from bot.record import codec
 from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
-from bot.vocabulary import ReplicaId
 
 GROUP_ENTRY_KEY = "group"
 """The key of all log entries that change a group."""

@@ -9,6 +9,8 @@ from contextlib import suppress
 
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import Instant
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.cluster.group.changes import GroupAdmin
 from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS, GroupMember, require_agreed_version
@@ -23,15 +25,13 @@ from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSetti
 from bot.cluster.raft.journal import to_node_id
 from bot.config.group import GroupFile
 from bot.config.settings import Settings
-from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.history import History
 from bot.log.port import ConsensusEngine
 from bot.messaging.peers import MemberIdentity
 from bot.orchestrator.why.bot_report import PendingWorkReport
 from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
-from bot.replica import Replica
-from bot.vocabulary import Instant
+from bot.replica.assembly import Replica
 
 TerminalHandler = Callable[[OperatorPayload], Awaitable[OperatorPayload]]
 """A function that answers one request from the terminal."""

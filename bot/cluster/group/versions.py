@@ -4,6 +4,7 @@ import json
 from collections.abc import AsyncIterator, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import Index
 from bot.cluster.group.roster import MemberRoster
 from bot.log.errors import NotCommitted
 from bot.log.port import Fence, Log, Receipt
@@ -13,7 +14,6 @@ from bot.record.entry import CommittedEntry, Proposal
 from bot.record.group import SupportedLogVersions
 from bot.record.kind import ALL_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
-from bot.vocabulary import Index
 
 
 def get_own_version() -> SupportedLogVersions:

@@ -12,8 +12,8 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from bot.basics.errors import Misconfigured
 from bot.config.plain_text import read_text
-from bot.errors import Misconfigured
 from bot.system.small_files import read_small_file
 
 _PEM = serialization.Encoding.PEM

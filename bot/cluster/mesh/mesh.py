@@ -13,11 +13,11 @@ from urllib.parse import urlsplit
 
 import structlog
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.connection import Frame, FrameKind, PeerConnection
-from bot.errors import Outage, UserMistake
 from bot.messaging.peers import MemberIdentity, MessageHandler, Removed, RequestHandler
-from bot.vocabulary import ReplicaId
 
 PROTOCOL_VERSION = "1"
 """The version of the mesh protocol. Members with different versions do not connect.

@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Callable, Sequence
 
+from bot.basics.vocabulary import Index, Instant
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.cluster.pbft.runner import PbftRunner, PbftRunnerSettings, RequestCheck
 from bot.consensus.pbft.committee import Committee
@@ -11,7 +12,6 @@ from bot.log.history import History
 from bot.log.port import Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant
 
 __all__ = ["PbftEngine", "PbftRunnerSettings", "RequestCheck"]
 

@@ -6,20 +6,20 @@ the entries, so that all members have the same hashes.
 
 from collections.abc import Sequence
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.frame import encode_text
 from bot.cluster.pbft.requests import decode_proposals
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.messages import Batch, Digest, decode, encode, hash_bytes
 from bot.consensus.pbft.storage import ExecutedBatch, PbftReady, RecordKind
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from bot.log.admission import find_required_term
 from bot.log.history import Change, History, LogSlot
 from bot.log.port import TERM_STARTED, Receipt
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Received
-from bot.vocabulary import Index, Instant, Term
 
 _RECEIVED_KIND = codec.get_kind_name(Received)
 _StoredBatch = tuple[int, int, Batch]

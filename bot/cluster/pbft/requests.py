@@ -6,14 +6,14 @@ Texts become attachments of the request, so that they can be erased.
 from collections.abc import Sequence
 from itertools import islice
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import ReplicaId, Term
 from bot.cluster.frame import decode_text, encode_text
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.messages import Malformed, Request, decode, encode, hash_bytes
 from bot.consensus.quorum import NodeId
-from bot.errors import BrokenInvariant
 from bot.record.entry import Proposal
 from bot.record.text import Text, make_salted_text
-from bot.vocabulary import ReplicaId, Term
 
 _RequestBody = list[tuple[str, str, bytes, int | None, int]]
 """For each proposal: its kind, key, payload and term, and the number of its texts."""

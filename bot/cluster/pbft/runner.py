@@ -5,6 +5,8 @@ from collections import defaultdict
 from collections.abc import Awaitable, Callable, Sequence
 from itertools import count
 
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Instant, ReplicaId, Term
 from bot.cluster.pbft.journal import PbftJournal
 from bot.cluster.pbft.requests import decode_proposals, encode_request, is_valid_text, to_pbft_replica_id
 from bot.cluster.protocol_driver import ProtocolDriver, WriteFunction
@@ -15,14 +17,12 @@ from bot.consensus.pbft.node import PbftNode
 from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.storage import OutgoingMessage
 from bot.consensus.quorum import NodeId
-from bot.frozen import dataclass, field
 from bot.log.admission import validate_batch
 from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown, Overloaded, Refused
 from bot.log.history import History
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.messaging.peers import MAX_MESSAGE_BYTES, Peers
 from bot.record.entry import Proposal
-from bot.vocabulary import Instant, ReplicaId, Term
 
 PBFT_TOPIC = "pbft"
 

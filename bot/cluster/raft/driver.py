@@ -7,6 +7,9 @@ before the disk has the entry.
 
 from collections.abc import Sequence
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.frame import encode_proposal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry
@@ -14,13 +17,10 @@ from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import PersistRequest, ProposalsDropped, RaftReady, ReadReady
 from bot.consensus.raft.roles import RaftRole
-from bot.errors import Outage
-from bot.frozen import dataclass, field
 from bot.log.admission import find_required_term
 from bot.log.errors import NoLeader, OutcomeUnknown, Refused
 from bot.log.port import Receipt
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, Term
 
 CallTicket = int
 """Identifies one call that waits for an answer. The driver never uses a number twice."""

@@ -6,6 +6,7 @@ The module ``runner`` does the work, and the protocol itself is in ``bot/consens
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 
+from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.cluster.raft import wire
 from bot.cluster.raft.journal import NO_NODE, to_node_id, to_replica_id
 from bot.cluster.raft.runner import RaftRunner
@@ -18,7 +19,6 @@ from bot.log.history import History
 from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.messaging.peers import Peers
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, ReplicaId
 
 __all__ = ["MemberBootstrap", "RaftEngine", "RaftRunnerSettings"]
 

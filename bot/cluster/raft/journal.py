@@ -9,20 +9,20 @@ from struct import Struct
 
 from msgspec import MsgspecError, msgpack
 
+from bot.basics.errors import BrokenInvariant, Misconfigured
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, HardState, Opening, Position, RaftSnapshot
 from bot.consensus.raft.membership import Change, ChangeKind, Configuration, JointTransition, MembershipChange
 from bot.consensus.raft.ready import PersistRequest
-from bot.errors import BrokenInvariant, Misconfigured
-from bot.frozen import replace
 from bot.log.history import START_INDEX, History, LogSlot, Vote
 from bot.log.history import Change as Write
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import MembershipChanged
-from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 MAX_CACHED_BYTES = 2 * 1024 * 1024
 """How many bytes of the newest entries are kept in memory. Older entries are read from the disk."""

@@ -6,6 +6,7 @@ Proposals that arrive during a write are written together in the next one.
 import asyncio
 from collections.abc import Callable
 
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.protocol_driver import ProtocolDriver
 from bot.cluster.raft import wire
 from bot.cluster.raft.driver import CallResult, CallTicket, RaftDriver
@@ -20,7 +21,6 @@ from bot.log.history import History
 from bot.log.port import Fence
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.record.entry import CommittedEntry
-from bot.vocabulary import Instant, ReplicaId
 
 MAX_EARLY_CAMPAIGNS = 8
 """How many chances a member has to campaign early after it lost the connection to the leader.

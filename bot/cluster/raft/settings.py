@@ -3,6 +3,8 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, ReplicaId
 from bot.cluster.protocol_driver import WriteFunction
 from bot.cluster.raft.driver import RetryTicks
 from bot.cluster.raft.journal import to_node_id, to_replica_id
@@ -11,9 +13,7 @@ from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.progress import InflightLimit
-from bot.errors import Misconfigured
 from bot.log.history import START_INDEX
-from bot.vocabulary import Index, ReplicaId
 
 KIB, MIB = 2**10, 2**20
 DEFAULT_RAFT_OPTIONS = Options(

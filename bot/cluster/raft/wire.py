@@ -9,11 +9,11 @@ from collections.abc import Iterable, Iterator
 import msgspec
 import structlog
 
+from bot.basics.vocabulary import Index
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import AppendEntries, RaftMessage
 from bot.messaging.peers import MAX_MESSAGE_BYTES, MemberIdentity, Peers
-from bot.vocabulary import Index
 
 RAFT_TOPIC = "raft"
 encode = msgspec.msgpack.Encoder().encode

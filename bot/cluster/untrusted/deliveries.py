@@ -11,8 +11,9 @@ from contextlib import suppress
 
 import structlog
 
-from bot.bounded_cache import BoundedCache
-from bot.errors import Outage
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import AttemptId, DeliveryId
 from bot.github.port import Call, GitHub
 from bot.github.reader import build_next_page_call
 from bot.github.reconcile import (
@@ -23,7 +24,6 @@ from bot.github.reconcile import (
     read_delivery_payload,
 )
 from bot.system.tasks import cancel_and_wait, wait_for
-from bot.vocabulary import AttemptId, DeliveryId
 
 MAX_PAGES_PER_REFRESH = 10
 """How many pages of GitHub's list of deliveries are read at once.

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import yaml
 
+from bot.basics.errors import Misconfigured
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.ownership import assign_ledger_owner, ensure_ledger_owner
 from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
@@ -14,7 +15,6 @@ from bot.config.folder import get_ledger_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, PbftMember, compute_group_name, read_member_file
 from bot.consensus.pbft.committee import EXECUTOR, MAX_REPLICAS, MIN_REPLICAS
 from bot.consensus.pbft.ed25519 import KEY_BYTES, derive_public_key
-from bot.errors import Misconfigured
 from bot.log.history import Change, CommittedHead, History
 from bot.record.group import GroupMemberSeat
 from bot.system.private_files import write_private_file

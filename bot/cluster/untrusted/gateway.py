@@ -9,17 +9,17 @@ import re
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import DeliveryId, Index, InstallationId
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.consensus.pbft.committee import EXECUTOR
-from bot.errors import Outage, UserMistake
 from bot.github.app_permissions import build_installation_grant_call
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import InstallationChanged
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 from bot.system.tasks import wait_for
-from bot.vocabulary import DeliveryId, Index, InstallationId
 
 
 class AppliedIndexWatcher:

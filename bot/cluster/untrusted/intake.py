@@ -11,19 +11,19 @@ from collections.abc import Callable
 
 import structlog
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant
 from bot.cluster.untrusted.deliveries import DeliveryCache
 from bot.cluster.untrusted.review import DUPLICATE_REFUSAL
 from bot.cluster.untrusted.timeouts import PbftTimeouts
-from bot.errors import Outage
 from bot.github.port import GitHub
 from bot.github.reconcile import DeliveryAttempt
 from bot.log.errors import OutcomeUnknown, Overloaded
 from bot.log.port import Log
 from bot.record.entry import Proposal
 from bot.record.payload import make_webhook_cause
-from bot.replica import Replica
-from bot.vocabulary import Instant
+from bot.replica.assembly import Replica
 from bot.webhooks.endpoint import WebhookEndpoint
 from bot.webhooks.translate.table import has_translator
 

@@ -13,18 +13,18 @@ from dataclasses import replace
 
 import structlog
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DeliveryId, Index, Instant, Term
 from bot.cluster.untrusted.gateway import ExecutorClient
 from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
-from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
 from bot.orchestrator.verify_decision import OUTDATED, UNCHECKED, make_salt_source
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
-from bot.replica import Replica
-from bot.vocabulary import DeliveryId, Index, Instant, Term
+from bot.replica.assembly import Replica
 from bot.webhooks.endpoint import WebhookEndpoint
 from bot.webhooks.translate import Malformed, TranslatedDelivery, translate
 

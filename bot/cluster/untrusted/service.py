@@ -9,6 +9,9 @@ import structlog
 from bot import __version__
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import replace as changed
+from bot.basics.vocabulary import Index, Instant
 from bot.cluster.group.checkpoints import StateCheckpoints, hash_state_in_thread
 from bot.cluster.group.member import REPORT_INTERVAL_SECONDS
 from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
@@ -30,8 +33,6 @@ from bot.config.settings import Settings
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519Keys
 from bot.consensus.quorum import NodeId
-from bot.errors import Outage, UserMistake
-from bot.frozen import replace as changed
 from bot.github.port import GitHub
 from bot.log.errors import Refused
 from bot.log.history import History
@@ -41,9 +42,8 @@ from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Decided, Parked, Payload
 from bot.record.plain import to_plain
-from bot.replica import LeaderDuty, Replica
+from bot.replica.assembly import LeaderDuty, Replica
 from bot.state.model import State
-from bot.vocabulary import Index, Instant
 from bot.webhooks.endpoint import WebhookEndpoint
 
 log = structlog.get_logger()

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from prometheus_client.core import CounterMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.group.reports import Report
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus, LieEvidence, MemberStatus, SignedVote
 from bot.cluster.pbft.requests import to_pbft_replica_id
@@ -14,7 +15,6 @@ from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase, Proof, Vote
 from bot.consensus.quorum import NodeId
-from bot.vocabulary import ReplicaId
 
 ReportsByReplica = Mapping[ReplicaId, Report]
 

@@ -9,10 +9,10 @@ from itertools import count
 
 import structlog
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
 from bot.cluster.pbft.engine import PbftEngine
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
-from bot.replica import Replica
+from bot.replica.assembly import Replica
 
 CHECKS_PER_PERIOD = 10
 """How often the watchdog looks at the oldest cause in each period."""

@@ -3,12 +3,12 @@
 from collections.abc import Collection, Mapping
 from typing import assert_never
 
+from bot.basics.vocabulary import Duration
 from bot.consensus.gossip import messages as m
 from bot.consensus.gossip.peer_state import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Health, Standing
 from bot.consensus.gossip.repair import PieceStore, PullTracker, RandomBits
 from bot.consensus.gossip.stream_lengths import LengthChangeLog, count_missing_updates
-from bot.vocabulary import Duration
 
 
 class GossipNode:

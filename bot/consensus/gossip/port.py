@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import Protocol
 
-from bot.frozen import dataclass
-from bot.vocabulary import Duration
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration
 
 MAX_GOSSIP_ITEM_BYTES = 128 * 1024
 """The largest size of one update, of one notification, and of the presence of one replica."""

@@ -6,6 +6,7 @@ At most one pull is open with each member, and each stream is pulled from only o
 from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import NamedTuple
 
+from bot.basics.errors import Outage
 from bot.consensus.gossip.messages import (
     MAX_CONTENT_BYTES,
     LengthsVersion,
@@ -17,7 +18,6 @@ from bot.consensus.gossip.messages import (
 )
 from bot.consensus.gossip.peer_state import HEARTBEAT_INTERVAL_MS, PeerState
 from bot.consensus.gossip.port import Streams
-from bot.errors import Outage
 
 _UPDATE_OVERHEAD_BYTES = 5
 """The most bytes that the encoding adds to an update."""

@@ -6,7 +6,7 @@ that a quorum has approved. All honest replicas will then approve them, and a di
 change.
 """
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Digest, Request, Requests, hash_request
 from bot.consensus.quorum import NodeId

@@ -1,10 +1,10 @@
 """Executes batches in order, each once it has a commit certificate, and makes checkpoints (§4.3)."""
 
+from bot.basics.errors import BrokenInvariant
 from bot.consensus.pbft import approving
 from bot.consensus.pbft.member import PbftMember, SequenceSlot
 from bot.consensus.pbft.messages import Batch, Certificate, Digest, Hashed, Phase, hash_batch, hash_bytes
 from bot.consensus.pbft.storage import Done, ExecutedBatch, RecordKind
-from bot.errors import BrokenInvariant
 
 
 def execute_committed_batches(member: PbftMember) -> None:

@@ -3,6 +3,7 @@
 from collections import Counter, deque
 from collections.abc import Iterator
 
+from bot.basics.frozen import dataclass, field
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.messages import (
     Batch,
@@ -23,7 +24,6 @@ from bot.consensus.pbft.options import Options
 from bot.consensus.pbft.pool import RequestPool
 from bot.consensus.pbft.storage import Done, Hard, OutgoingMessage, PbftReady, PbftStorage, Promise, RecordKind
 from bot.consensus.quorum import NodeId
-from bot.frozen import dataclass, field
 
 _NO_LIMIT = 2**31
 

@@ -10,9 +10,9 @@ from typing import Annotated, Any
 
 from msgspec import Meta, MsgspecError, msgpack
 
+from bot.basics.frozen import dataclass
 from bot.consensus.quorum import NodeId
 from bot.consensus.sent import Sent
-from bot.frozen import dataclass
 
 Digest = Annotated[bytes, Meta(min_length=32, max_length=32)]
 """A SHA-256 digest. The decoder refuses any other length, since members keep the digests that others send."""

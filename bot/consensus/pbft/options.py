@@ -1,6 +1,6 @@
 """The times and sizes of the PBFT protocol. All members of a group must have the same sizes."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 MIB = 2**20
 

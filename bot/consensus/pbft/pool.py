@@ -5,11 +5,11 @@ Each member can fill only its own share of the pool.
 
 from collections import Counter, OrderedDict, defaultdict
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.frozen import dataclass, field
 from bot.consensus.pbft.messages import Digest, Request
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
-from bot.frozen import dataclass, field
 
 MAX_APPROVALS_PER_REPLICA = 32_768
 """How many of each replica's newest approvals are kept. An approval may arrive before its request."""

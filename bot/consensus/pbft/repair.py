@@ -5,6 +5,7 @@ A state transfer takes a batch only with its commit certificate.
 
 from collections.abc import Sequence
 
+from bot.basics.frozen import replace
 from bot.consensus.pbft import executing, views
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import (
@@ -22,7 +23,6 @@ from bot.consensus.pbft.messages import (
 )
 from bot.consensus.pbft.storage import Done, RecordKind
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 
 MAX_TRANSFER_BATCHES, MAX_TRANSFER_BYTES = 64, 2**20
 """A transfer ends after this many batches, or with the batch that reaches this many bytes."""

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Protocol
 
+from bot.basics.frozen import dataclass, field
 from bot.consensus.pbft.messages import GENESIS, Batch, Certificate, Digest, Message, Request, Vote
 from bot.consensus.quorum import NodeId
 from bot.consensus.sent import Sent
-from bot.frozen import dataclass, field
 
 
 class RecordKind(StrEnum):

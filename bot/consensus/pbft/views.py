@@ -6,7 +6,7 @@ view when f + 1 replicas want that. So a replica with a slow connection does not
 
 from collections.abc import Sequence
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
 from bot.consensus.pbft import executing, ordering
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import (

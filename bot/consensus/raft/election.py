@@ -1,5 +1,6 @@
 """Raft elections: a member first asks whether it would win (pre-vote), and then asks for votes (§3.4, §9.6)."""
 
+from bot.basics.vocabulary import Term
 from bot.consensus.quorum import VoteResult
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.leading import append_contents, broadcast_append
@@ -8,7 +9,6 @@ from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.messages import RequestVote, RequestVoteResponse
 from bot.consensus.raft.progress import ReplicationState
 from bot.consensus.raft.roles import RaftRole, RoleChangeReason
-from bot.vocabulary import Term
 
 
 def start_election(member: RaftMember) -> None:

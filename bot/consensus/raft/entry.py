@@ -5,11 +5,11 @@ The protocol does not read the bytes of the commands.
 
 from collections.abc import Mapping
 
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
 from bot.consensus.sent import Sent
-from bot.frozen import dataclass, field
-from bot.vocabulary import Index, Term
 
 ENTRY_OVERHEAD_BYTES = 64
 """The bytes that are counted for an entry in addition to its command."""

@@ -1,5 +1,6 @@
 """What a follower does: it copies the leader's log (§3.5), and installs the leader's snapshot (§5)."""
 
+from bot.basics.vocabulary import Index
 from bot.consensus.raft.entry import Position, RaftSnapshot
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
@@ -13,7 +14,6 @@ from bot.consensus.raft.messages import (
     TransferLeadership,
 )
 from bot.consensus.raft.roles import RaftRole
-from bot.vocabulary import Index
 
 
 def record_leader_contact(member: RaftMember, message: AppendEntries | Heartbeat | InstallSnapshot) -> None:

@@ -5,9 +5,9 @@ The simulation checks the invariants between members.
 
 from collections.abc import Callable
 
+from bot.basics.errors import BrokenInvariant
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.roles import RaftRole
-from bot.errors import BrokenInvariant
 
 INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {
     "applied ≤ applying ≤ committed ≤ last": lambda member: (

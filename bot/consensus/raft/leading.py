@@ -1,5 +1,7 @@
 """What a leader does: it appends proposals, replicates its log, and commits what a majority has (§3.5, §3.6)."""
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId, VoteResult
 from bot.consensus.raft.entry import Command, Entry, EntryContent, Position
 from bot.consensus.raft.member import RaftMember
@@ -17,8 +19,6 @@ from bot.consensus.raft.messages import (
 from bot.consensus.raft.progress import FollowerProgress, ReplicationState
 from bot.consensus.raft.reading import record_read_confirmation, release_postponed_reads
 from bot.consensus.raft.roles import RoleChangeReason
-from bot.errors import UserMistake
-from bot.vocabulary import Index
 
 ProposedContent = Command | MembershipChange
 

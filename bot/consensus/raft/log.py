@@ -3,10 +3,10 @@
 The log must never cut committed entries, nor return uncommitted ones to be applied.
 """
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import Entry, Position, RaftSnapshot
 from bot.consensus.raft.storage import RaftStorage, limit_entries_by_size
-from bot.errors import BrokenInvariant
-from bot.vocabulary import Index, Term
 
 NO_ENTRIES: tuple[Entry, ...] = ()
 

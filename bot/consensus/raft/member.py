@@ -1,5 +1,6 @@
 """Holds the whole state of one Raft member (Figure 3.1), its outgoing messages, and its changes of role."""
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Entry, EntryContent, HardState, Position, RaftSnapshot
 from bot.consensus.raft.log import RaftLog
@@ -12,7 +13,6 @@ from bot.consensus.raft.ready import ProposalsDropped, ReadReady
 from bot.consensus.raft.roles import RaftRole, RoleChangeReason, get_next_role
 from bot.consensus.raft.sessions import SessionTable
 from bot.consensus.raft.storage import RaftStorage
-from bot.vocabulary import Index, Term
 
 
 class RaftMember:

@@ -9,10 +9,10 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import assert_never
 
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId, format_node_ids
 from bot.consensus.sent import Sent
-from bot.errors import UserMistake
-from bot.frozen import dataclass
 
 NO_NODES: frozenset[NodeId] = frozenset()
 

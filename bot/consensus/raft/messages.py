@@ -1,11 +1,11 @@
 """The messages between Raft members. Each contains the term of its sender."""
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, Entry, Position, RaftSnapshot
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.sent import Sent
-from bot.frozen import dataclass
-from bot.vocabulary import Index, Term
 
 NO_TERM = Term(0)
 """The term of messages that are valid in any term, such as a proposal on its way to the leader."""

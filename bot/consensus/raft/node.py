@@ -3,6 +3,7 @@
 Use it from one thread only. Call ``advance`` only after everything in the ``RaftReady`` is done, in order.
 """
 
+from bot.basics.errors import BrokenInvariant
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft import election, following, leading, reconfiguring
 from bot.consensus.raft.entry import Command, Position, RaftSnapshot
@@ -15,7 +16,6 @@ from bot.consensus.raft.ready import PersistRequest, RaftReady, SoftState
 from bot.consensus.raft.roles import RaftRole
 from bot.consensus.raft.step import handle_message
 from bot.consensus.raft.storage import RaftStorage
-from bot.errors import BrokenInvariant
 
 
 class RaftNode:

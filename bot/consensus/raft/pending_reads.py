@@ -6,9 +6,9 @@ leads (§6.4).
 
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import JointMajority, NodeId, VoteResult
 from bot.consensus.raft.messages import ReadId
-from bot.vocabulary import Index
 
 
 @dataclass(slots=True)

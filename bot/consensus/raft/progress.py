@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration
-from bot.vocabulary import Index
 
 
 class ReplicationState(StrEnum):

@@ -2,11 +2,11 @@
 (§6.4).
 """
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import NO_TERM, Heartbeat, ReadId, ReadIndex, ReadIndexResponse
 from bot.consensus.raft.ready import ReadReady
-from bot.vocabulary import Index
 
 
 def handle_read_index(member: RaftMember, message: ReadIndex) -> None:

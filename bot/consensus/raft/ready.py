@@ -1,11 +1,11 @@
 """Describes what the caller must do for the Raft protocol, in the order in which it must be done."""
 
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Entry, EntryContent, HardState, RaftSnapshot
 from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.roles import RaftRole
-from bot.frozen import dataclass, field
-from bot.vocabulary import Index
 
 
 @dataclass(frozen=True, slots=True)

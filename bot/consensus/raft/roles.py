@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
 
 
 class RaftRole(StrEnum):

@@ -7,10 +7,10 @@ this replica's log may still be cut. A proposal must be remembered as long as it
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, CommandId, Entry, ProposerSession
-from bot.errors import BrokenInvariant
-from bot.vocabulary import Index
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,7 @@ Most cases quote the paper.
 
 from typing import assert_never
 
+from bot.basics.errors import BrokenInvariant
 from bot.consensus.raft import election, following, leading, reading
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import (
@@ -26,7 +27,6 @@ from bot.consensus.raft.messages import (
     TransferLeadership,
 )
 from bot.consensus.raft.roles import RaftRole, RoleChangeReason
-from bot.errors import BrokenInvariant
 
 
 def handle_message(member: RaftMember, message: RaftMessage) -> None:

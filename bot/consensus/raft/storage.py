@@ -2,8 +2,8 @@
 
 from typing import Protocol
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import Entry, HardState, RaftSnapshot
-from bot.vocabulary import Index, Term
 
 
 class RaftStorage(Protocol):

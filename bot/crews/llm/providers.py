@@ -6,8 +6,8 @@ CrewAI's own clients for Azure and Gemini ignore the address that they are given
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from bot.basics.errors import Misconfigured
 from bot.crews.settings import ModelSettings
-from bot.errors import Misconfigured
 
 _PROVIDER_ALIASES = {"azure_openai": "azure", "google": "gemini", "claude": "anthropic", "aws": "bedrock"}
 _OPENAI_API_URL_BY_PROVIDER = {

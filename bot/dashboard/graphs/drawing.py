@@ -6,9 +6,9 @@ from itertools import accumulate
 from typing import Generic, Literal, NotRequired, TypedDict, TypeVar
 from unicodedata import east_asian_width
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.dashboard.graphs.layout import NodeSize, lay_out_graph
-from bot.features.checks.review_data import NamedItem
-from bot.vocabulary import IssueId, RepoId
+from bot.features.oversight.review.data import NamedItem
 
 MAX_NODES = 60
 ITEM_NODE_SIZE = NodeSize(232, 52, 56)

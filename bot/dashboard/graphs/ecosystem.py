@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.dashboard.graphs.drawing import (
     REPOSITORY_NODE_SIZE,
     Edges,
@@ -30,10 +31,9 @@ from bot.dashboard.graphs.map_rows import (
 )
 from bot.dashboard.page import Viewer
 from bot.dashboard.paging import FirstRows
-from bot.features.plan_finder.uses.report import describe_uses
+from bot.features.upkeep.plan_finder.uses.report import describe_uses
 from bot.state.feature_tables.uses import list_uses
 from bot.state.repo_settings import list_masters_in_order
-from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import compute_progress
 

@@ -4,8 +4,8 @@ from typing import TypedDict
 
 from bot.dashboard.graphs.drawing import Drawing, PlacedNode
 from bot.dashboard.paging import FirstRows
-from bot.features.checks.review_data import NamedItem
-from bot.features.plan_finder.uses.report import UseRow
+from bot.features.oversight.review.data import NamedItem
+from bot.features.upkeep.plan_finder.uses.report import UseRow
 
 
 class MapPlan(TypedDict):

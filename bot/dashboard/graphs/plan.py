@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from itertools import chain, pairwise
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.graphs.drawing import (
     ITEM_NODE_SIZE,
     MAX_NODES,
@@ -23,8 +24,7 @@ from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import WorkRow
 from bot.dashboard.plan_views.contents import PlanContents
-from bot.features.awareness.ranking import find_critical_path
-from bot.vocabulary import IssueId
+from bot.features.oversight.awareness.ranking import find_critical_path
 from bot.work.reasons import WorkStatus
 
 MAX_NODES_WITH_MET_DEPENDENCIES = 30

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
+from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.home.rows import FoundNeeds, Group, MergeRow, Needs, PlanToReview, ReviewRow, Reviews, Row
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
@@ -11,18 +12,17 @@ from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
 from bot.dashboard.signals import build_draft_row, build_entry_row
 from bot.dashboard.submitting import format_item_path
-from bot.features.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
-from bot.features.awareness.ranking import list_need_signals
-from bot.features.awareness.reviews import count_doubtful_issues
-from bot.features.awareness.signal import AwarenessRuleId
-from bot.features.checks.issue_review import name_item
-from bot.features.merging.texts import describe_stage
+from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
+from bot.features.oversight.awareness.ranking import list_need_signals
+from bot.features.oversight.awareness.reviews import count_doubtful_issues
+from bot.features.oversight.awareness.signal import AwarenessRuleId
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
-from bot.vocabulary import DraftId, IssueId
 from bot.work.plan import find_contained_work
 
 MAX_ROWS_PER_GROUP = 50

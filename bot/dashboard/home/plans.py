@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.home.needs import find_open_pulls, list_pulls_to_review
 from bot.dashboard.home.rows import PlanRisk, PlanRow, PlanToReview
@@ -10,17 +11,16 @@ from bot.dashboard.page import Viewer
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.signals import build_draft_rows
-from bot.features.awareness.needs import Entry
-from bot.features.awareness.reviews import count_doubtful_issues
-from bot.features.awareness.signal import AwarenessRuleId, AwarenessSignal
-from bot.features.awareness.stage.description import describe_plan_stage
-from bot.features.awareness.stage.finder import StageFinder
-from bot.features.checks.issue_review import name_item
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.oversight.awareness.needs import Entry
+from bot.features.oversight.awareness.reviews import count_doubtful_issues
+from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
+from bot.features.oversight.awareness.stage.description import describe_plan_stage
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.repo_settings import list_masters_in_order
-from bot.vocabulary import IssueId
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 
 QUIET_WEEKS = 4

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Generic, TypedDict, TypeVar
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.agent_rows import ClaimRow
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.questions import QuestionRow
@@ -11,9 +12,8 @@ from bot.dashboard.runs.rows import ProfileRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileOffers
 from bot.dashboard.starting.preflight import BaseTestNotice
-from bot.features.awareness.stage.description import StageDescription
-from bot.features.checks.review_data import NamedItem
-from bot.vocabulary import IssueId
+from bot.features.oversight.awareness.stage.description import StageDescription
+from bot.features.oversight.review.data import NamedItem
 
 Row = TypeVar("Row")
 

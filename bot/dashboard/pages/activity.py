@@ -6,16 +6,16 @@ from sys import maxsize
 from typing import TypedDict
 from urllib.parse import urlencode
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.dashboard.page import Page, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
 from bot.messaging.events.event import FeedEvent, list_event_types, parse_event_types
 from bot.messaging.events.record import EventPosition
 from bot.messaging.events.store import EventStore
 from bot.orchestrator.say.wording import TEXTS
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.vocabulary import Index, IssueId, RepoId
 
 EVENTS_PER_PAGE = 50
 

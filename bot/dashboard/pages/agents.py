@@ -2,17 +2,17 @@
 
 from collections import Counter
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.agent_rows import AgentsPage, ClaimRow, NoteRow, OfferRow, SessionPage, SessionRow
 from bot.dashboard.page import NotFound, Page, Request, Viewer, format_iso_time
 from bot.dashboard.paging import PagedRows, paginate
 from bot.dashboard.translation import message
-from bot.features.claims.teams.offers import OFFERS, Offer
-from bot.features.sessions.tools.view import format_note
+from bot.features.agents.claims.offers import OFFERS, Offer
+from bot.features.agents.sessions.tools.view import format_note
 from bot.record.session import Note, NoteKind, SessionId
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.sessions import SESSIONS, SessionRecord, build_task_board
-from bot.vocabulary import IssueId
 
 MAX_PAD_CHARACTERS = 20_000
 """The most characters of a session's pad that its page shows."""

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import Any, TypedDict
 from urllib.parse import quote
 
+from bot.basics.vocabulary import DeliveryId, Index, RepoId
 from bot.dashboard.page import (
     BotParts,
     NotFound,
@@ -30,7 +31,6 @@ from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Received, make_webhook_cause
 from bot.record.snapshots import RepositorySnapshot
-from bot.vocabulary import DeliveryId, Index, RepoId
 
 MAX_SCANNED_ENTRIES = 1_000
 """The most log entries that are searched for one page of the list."""

@@ -2,13 +2,13 @@
 
 import re
 
+from bot.basics.errors import UserMistake
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters, parse_item_reference
 from bot.dashboard.graphs.ecosystem import DependencyMap
 from bot.dashboard.graphs.map_rows import MapPage
 from bot.dashboard.page import NotFound, Page, Request, Viewer
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
 from bot.state.repo_settings import find_master_issues
 
 

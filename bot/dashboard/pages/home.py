@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TypedDict
 
+from bot.basics.vocabulary import HOUR, IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, NEED_GROUPS, add_viewer_actions, group_needs
@@ -18,7 +19,7 @@ from bot.dashboard.starting.first_steps import Candidates, add_buttons, find_fir
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
-from bot.features.awareness.needs import (
+from bot.features.oversight.awareness.needs import (
     Entry,
     NeedKind,
     collect_needs,
@@ -26,14 +27,13 @@ from bot.features.awareness.needs import (
     list_advice,
     select_brief_entries,
 )
-from bot.features.awareness.ranking import list_signals, select_brief_lines
-from bot.features.awareness.signal import BLOCKING_CONCERNS
-from bot.features.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.ranking import list_signals, select_brief_lines
+from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS
+from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.model import State
-from bot.vocabulary import HOUR, IssueId
 
 
 class _CachedHome(TypedDict):

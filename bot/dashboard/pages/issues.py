@@ -2,6 +2,8 @@
 
 from typing import TypedDict
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.pages import describe_run
@@ -14,14 +16,13 @@ from bot.dashboard.starting.offers import (
 )
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.errors import Outage
-from bot.features.checks.review_data import NamedItem
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.runs.limits import is_base_failing
-from bot.features.runs.service.issue_text import hash_issue_text, is_text_trusted
-from bot.features.runs.turn import TurnCause
-from bot.features.runs.turns.finder import TurnFinder
-from bot.features.runs.turns.texts import TurnDescription, describe_turn
+from bot.features.agents.runs.limits import is_base_failing
+from bot.features.agents.runs.service.issue_text import hash_issue_text, is_text_trusted
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.features.agents.runs.turns.texts import TurnDescription, describe_turn
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.oversight.review.data import NamedItem
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
@@ -32,7 +33,6 @@ from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pul
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import IssueId, Permission
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
 from bot.work.runnable import is_plan, list_issues_to_request

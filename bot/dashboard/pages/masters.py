@@ -7,6 +7,8 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import TypeVar
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
@@ -37,16 +39,14 @@ from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
 from bot.dashboard.starting.offers import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
-from bot.features.awareness.ranking import list_plan_signals
-from bot.features.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
-from bot.features.awareness.stage.position import PlanCondition
-from bot.features.claims.barriers import find_runner_barrier
+from bot.features.agents.claims.barriers import find_runner_barrier
+from bot.features.oversight.awareness.ranking import list_plan_signals
+from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
+from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
 from bot.system.local_time import to_local_time
-from bot.vocabulary import Index, Instant, IssueId
 from bot.work.runnable import list_issues_to_request
 
 Body = TypeVar("Body")

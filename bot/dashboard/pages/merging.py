@@ -5,29 +5,29 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import FOREVER, IssueId, Permission
 from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
 from bot.dashboard.review.proofs import list_readable_pin_repos
 from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
-from bot.errors import Misconfigured, UserMistake
-from bot.features.awareness.stage.description import StageDescription
-from bot.features.checks.conversation import describe_unanswered_comments
-from bot.features.checks.review_data import NamedItem, UnansweredComment
-from bot.features.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
-from bot.features.merging.listing import MergeListing
-from bot.features.merging.policy_key import turn_on_merging
-from bot.features.merging.selection import find_parts
-from bot.features.merging.tools.pacing import choose_sender
-from bot.features.merging.tools.service import (
+from bot.features.oversight.awareness.stage.description import StageDescription
+from bot.features.oversight.review.conversation import describe_unanswered_comments
+from bot.features.oversight.review.data import NamedItem, UnansweredComment
+from bot.features.pulls.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
+from bot.features.pulls.merging.listing import MergeListing
+from bot.features.pulls.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.tools.pacing import choose_sender
+from bot.features.pulls.merging.tools.service import (
     ListOutdated,
     cancel_merge,
     describe_merge,
     fetch_judged_listing,
     request_merge,
 )
-from bot.vocabulary import FOREVER, IssueId, Permission
 
 POLICY_POLL_ATTEMPTS = 50
 """How often a form checks whether the bot has read the changed policy."""

@@ -7,6 +7,8 @@ import asyncio
 from dataclasses import asdict, replace
 
 from bot import __version__
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.operator_rows import (
     BacklogLists,
     GroupPage,
@@ -23,14 +25,12 @@ from bot.dashboard.pages.deliveries import build_delivery_url, may_open_cause
 from bot.dashboard.paging import ROWS_PER_PAGE, paginate
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.bot_report import AllowanceReport, BotReport, PendingWorkReport
 from bot.orchestrator.why.waits import PendingWork, list_pending_work
 from bot.state.pending import ActionRefusal
 from bot.state.views import WaitingRow, list_parked_causes
-from bot.vocabulary import IssueId
 
 JOB_LIST_TIMEOUT_SECONDS = 2.0
 """How long the page waits for the list of jobs."""

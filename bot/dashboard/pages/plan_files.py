@@ -12,7 +12,7 @@ from bot.dashboard.starting.plan_files import (
     list_visible_files,
 )
 from bot.dashboard.translation import message
-from bot.features.plan_finder.report import FileListGap, list_incomplete_repositories
+from bot.features.upkeep.plan_finder.report import FileListGap, list_incomplete_repositories
 
 
 class PlanFilesPage(TypedDict):

@@ -6,20 +6,20 @@ from dataclasses import replace
 from functools import partial
 from typing import TypedDict
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.submitting import submit_for_decision
 from bot.dashboard.translation import message
-from bot.errors import UserMistake
-from bot.features.checks.review_data import NamedItem
-from bot.features.suggestions.search import SuggestionSearch
-from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
+from bot.features.oversight.review.data import NamedItem
+from bot.features.plans.suggestions.search import SuggestionSearch
+from bot.features.plans.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
 from bot.record.link import Link
 from bot.state.visibility import may_link_items
 from bot.text.words import extract_keywords
-from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 MAX_LISTED_ISSUES = 20
 _RELATION_BY_VERDICT = {"related": Relation.RELATES, "duplicate": Relation.DUPLICATES, "reject": Relation.RELATES}

@@ -12,15 +12,15 @@ from itertools import islice
 from typing import TypedDict
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import FilterForm, ItemFilters
 from bot.dashboard.page import Page, Request, Viewer, format_iso_time
 from bot.dashboard.paging import ROWS_PER_PAGE, parse_page_number
 from bot.dashboard.titles import TitleCache
 from bot.dashboard.translation import message
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.plan import is_finished_plan
 
 

@@ -2,10 +2,10 @@
 
 from typing import TypedDict
 
+from bot.basics.vocabulary import DAY, Instant
 from bot.dashboard.forecast import count_progress_on_days
 from bot.dashboard.page import format_iso_time
 from bot.dashboard.plan import PlanPresenter
-from bot.vocabulary import DAY, Instant
 
 MIN_CHART_DAYS = 7
 """The chart shows at least this many days of the past."""

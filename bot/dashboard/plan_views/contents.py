@@ -7,15 +7,15 @@ from dataclasses import replace
 from functools import cache
 from typing import NamedTuple, TypedDict
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.filters import ItemFilters, normalize_for_search
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.dashboard.plan_rows import DoneOfTotal, FirstItems
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus

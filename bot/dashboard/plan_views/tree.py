@@ -1,9 +1,9 @@
 """Shows a plan as a tree. Open work comes first, in the order of the plan's text."""
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan_views.contents import PlanContents, PlanLine, PlanPart, PlanTask
-from bot.features.checks.review_data import NamedItem
-from bot.vocabulary import IssueId
+from bot.features.oversight.review.data import NamedItem
 from bot.work.reasons import WorkStatus
 
 TOP_LINES_PER_PAGE = 100

@@ -3,18 +3,18 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.proposal import Passage
 from bot.dashboard.markdown import render_markdown
 from bot.dashboard.proposals.typed_input import TypedInput, separate_questions
-from bot.features.split import comment
-from bot.features.split.editing import YES, list_editable_issues, read_fields
-from bot.features.split.names import list_destination_repos, resolve_repository_name
-from bot.features.split.passages.whole_plan import read_whole_plan
-from bot.features.split.texts import SplitMistake, render_mistake
+from bot.features.agents.split import comment
+from bot.features.agents.split.editing import YES, list_editable_issues, read_fields
+from bot.features.agents.split.names import list_destination_repos, resolve_repository_name
+from bot.features.agents.split.passages.whole_plan import read_whole_plan
+from bot.features.agents.split.texts import SplitMistake, render_mistake
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import IssueId, RepoId
 
 MAX_PASSAGE_CHARS = 70_000
 """How much of the plan is shown for one issue, in code points. It is more than an issue can hold."""

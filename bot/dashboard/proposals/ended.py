@@ -3,20 +3,20 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import DraftId
 from bot.crews import strict_json
 from bot.dashboard.page import BotParts, FormPage, Viewer
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
-from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_report_cause, make_step_cause
-from bot.features.drafts.table import list_open_drafts
-from bot.features.drafts.texts import TEXTS
+from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_report_cause, make_step_cause
+from bot.features.plans.drafts.table import list_open_drafts
+from bot.features.plans.drafts.texts import TEXTS
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
-from bot.vocabulary import DraftId
 
 NOT_OPEN_MESSAGE = message("This draft is not open, or you may not see it.")
 

@@ -7,6 +7,8 @@ from functools import partial
 
 import structlog
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import DraftId, TextId
 from bot.dashboard.page import Forbidden, FormPage, NotFound, Request, Viewer
 from bot.dashboard.proposals.editor import Problem, describe_mistakes
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
@@ -26,18 +28,17 @@ from bot.dashboard.submitting import (
 )
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
-from bot.features.drafts.handlers import APPROVAL_PERMISSION, make_draft_id
-from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw, is_same_text
-from bot.features.drafts.proposal_editing import ProposalEditSubmitted
-from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
-from bot.features.split import comment
-from bot.features.split.comment import parse_proposal
-from bot.features.split.editing import ProposalFields, write_fields
-from bot.features.split.planner_choice import has_planner
-from bot.features.split.texts import SplitRefused
-from bot.features.split.wish import MAX_WISH_LENGTH
-from bot.features.split.writer import COMMENT_PADDING
+from bot.features.agents.split import comment
+from bot.features.agents.split.comment import parse_proposal
+from bot.features.agents.split.editing import ProposalFields, write_fields
+from bot.features.agents.split.planner_choice import has_planner
+from bot.features.agents.split.texts import SplitRefused
+from bot.features.agents.split.wish import MAX_WISH_LENGTH
+from bot.features.agents.split.writer import COMMENT_PADDING
+from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION, make_draft_id
+from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw, is_same_text
+from bot.features.plans.drafts.proposal_editing import ProposalEditSubmitted
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft, find_revision
 from bot.record.action import make_action_id
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.inbound import Actor, DashboardCommandSubmitted
@@ -45,7 +46,6 @@ from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.text import Span
 from bot.system.tasks import wait_for
-from bot.vocabulary import DraftId, TextId
 
 _CHANGED_MESSAGE = message(
     "This has changed since you loaded the page. What you typed is kept below, and is not saved yet. Read it again."

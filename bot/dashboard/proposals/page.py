@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from bot.basics.vocabulary import DraftId, IssueId, Language, TextId
 from bot.dashboard.markdown import render_markdown
 from bot.dashboard.page import BotParts, NotFoundWithPage, Page, Request, Viewer, format_iso_time
 from bot.dashboard.proposals.editor import Editor, Problem, build_editor, describe_mistakes
@@ -19,22 +20,21 @@ from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.features.checks.review_data import NamedItem
-from bot.features.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.drafts.session_quotes import are_quotes_outdated
-from bot.features.drafts.table import OPEN_DRAFTS, Draft, find_revision
-from bot.features.drafts.texts import can_be_approved, describe_activity
-from bot.features.split import comment
-from bot.features.split.approval import is_split_stale, list_issue_mistakes
-from bot.features.split.earlier_work.proposed import describe_proposed_waits
-from bot.features.split.earlier_work.waits import remove_waits
-from bot.features.split.inheritance import inherit_needs
-from bot.features.split.planner_choice import choose_planning_profile, has_planner
-from bot.features.split.texts import TEXTS
+from bot.features.agents.split import comment
+from bot.features.agents.split.approval import is_split_stale, list_issue_mistakes
+from bot.features.agents.split.earlier_work.proposed import describe_proposed_waits
+from bot.features.agents.split.earlier_work.waits import remove_waits
+from bot.features.agents.split.inheritance import inherit_needs
+from bot.features.agents.split.planner_choice import choose_planning_profile, has_planner
+from bot.features.agents.split.texts import TEXTS
+from bot.features.oversight.review.data import NamedItem
+from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.plans.drafts.session_quotes import are_quotes_outdated
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft, find_revision
+from bot.features.plans.drafts.texts import can_be_approved, describe_activity
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
-from bot.vocabulary import DraftId, IssueId, Language, TextId
 
 
 @dataclass(frozen=True, slots=True)

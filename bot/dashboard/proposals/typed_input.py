@@ -4,10 +4,10 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from bot.features.split import comment
-from bot.features.split.editing import ProposalFields, find_changed_fields, read_fields
-from bot.features.split.texts import TEXTS
-from bot.vocabulary import Language
+from bot.basics.vocabulary import Language
+from bot.features.agents.split import comment
+from bot.features.agents.split.editing import ProposalFields, find_changed_fields, read_fields
+from bot.features.agents.split.texts import TEXTS
 
 
 @dataclass(frozen=True, slots=True)

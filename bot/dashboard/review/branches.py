@@ -8,21 +8,21 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Request, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
-from bot.errors import Outage
-from bot.features.checks.issue_review import describe_verdict
-from bot.features.merging.arguments import CheckSummary
-from bot.features.merging.selection import MAX_UNPACED_PULLS
-from bot.features.runs.verdicts.stored import has_untested_commits
+from bot.features.oversight.review.issue_review import describe_verdict
+from bot.features.pulls.merging.arguments import CheckSummary
+from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.findings.stored_commits import has_untested_commits
 from bot.github.files.comparison import ComparedCommit
 from bot.system.tasks import wait_for
 from bot.text.issue_commits import BranchCommit, find_cancelling_commits
-from bot.vocabulary import IssueId
 
 DIFF_TIMEOUT_SECONDS = 15.0
 """After this time the page shows the diffs that it has, without waiting for the others."""

@@ -9,13 +9,14 @@ from functools import partial
 from hashlib import sha256
 from typing import Any, TypeVar, cast
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.folding import AttributeRule, has_generated_header, parse_attribute_rules
 from bot.dashboard.threads import SharedJobs
-from bot.errors import Outage
-from bot.features.merging.arguments import CheckSummary
-from bot.features.merging.check_summary import fetch_check_summary
+from bot.features.pulls.merging.arguments import CheckSummary
+from bot.features.pulls.merging.check_summary import fetch_check_summary
 from bot.github.files.comparison import (
     MAX_COMPARISON_FILES,
     ChangedFile,
@@ -30,7 +31,6 @@ from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import replace_fields
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import CI_RUNS
-from bot.vocabulary import InstallationId, IssueId, RepoId, RepoName
 
 MAX_FETCHED_PULLS = 8
 """A review with more pull requests shows the heads and checks that ecos has stored."""

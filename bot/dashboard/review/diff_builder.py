@@ -6,6 +6,7 @@ from dataclasses import replace
 from hashlib import sha256
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.dashboard.page import Request, Viewer
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges, identify_change
 from bot.dashboard.review.diff_data import Diff, DiffScope, FileDiff, FoldReason
@@ -15,7 +16,6 @@ from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.github.files.comparison import ChangedFile
-from bot.vocabulary import IssueId, RepoId
 
 MAX_LINES_PER_DIFF = 3_000
 MAX_LINES_PER_PAGE = 6_000

@@ -3,6 +3,8 @@
 from contextlib import suppress
 from dataclasses import dataclass
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, fill_commit_row
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
@@ -15,10 +17,8 @@ from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import CommitRow, find_named_item
 from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
-from bot.errors import Outage
-from bot.features.checks.review_data import NamedItem, PullReview, Review
+from bot.features.oversight.review.data import NamedItem, PullReview, Review
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId
 
 _FOREIGN_COMMIT_TEXT = message("This commit is not in the pull request, or no longer. Load the review again.")
 

@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 from threading import Lock
 from typing import TYPE_CHECKING
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
 from bot.dashboard.hidden_characters import mark_hidden_characters, reveal_hidden_characters
 from bot.dashboard.review.diff_data import DiffLine, FileDiff, LineKind, Omission
 from bot.dashboard.review.word_changes import mark_changed_words

@@ -3,15 +3,15 @@
 from dataclasses import dataclass, replace
 from hashlib import sha256
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
-from bot.features.checks.review_data import NamedItem
-from bot.features.runs.drops.effects import fetch_drop_effects
-from bot.features.runs.drops.facts import DropCalled, DropEffects
-from bot.features.runs.drops.texts import describe_effects
+from bot.features.agents.runs.drops.effects import fetch_drop_effects
+from bot.features.agents.runs.drops.facts import DropCalled, DropEffects
+from bot.features.agents.runs.drops.texts import describe_effects
+from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.drops import DROPS
-from bot.vocabulary import IssueId, Permission
 
 _NO_RIGHT = message("To drop an issue, you need write rights in its repository.")
 

@@ -2,8 +2,8 @@
 
 import re
 
+from bot.basics.errors import Outage
 from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges, identify_change
-from bot.errors import Outage
 from bot.github.files.comparison import ChangedFile
 from bot.github.objects import replace_fields
 

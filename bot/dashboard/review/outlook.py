@@ -5,21 +5,22 @@ from contextlib import suppress
 from dataclasses import dataclass
 from enum import StrEnum
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
-from bot.errors import Outage
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.merging.caveats import CaveatKind, MergeCaveat
-from bot.features.merging.listing import MergeListing
-from bot.features.merging.outside.texts import describe_outside_users
-from bot.features.merging.prediction import foresee_outside_users, list_caveats_from_state, predict_from_state
-from bot.features.merging.prediction_data import LeftOut, MergePrediction
-from bot.features.merging.selection import find_open_pulls
-from bot.features.merging.texts import explain_caveat, explain_omission
-from bot.features.merging.tools.service import JudgedListing, fetch_judged_listing
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat
+from bot.features.pulls.merging.listing import MergeListing
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.prediction import foresee_outside_users, list_caveats_from_state, predict_from_state
+from bot.features.pulls.merging.prediction_data import LeftOut, MergePrediction
+from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.texts import explain_caveat, explain_omission
+from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
@@ -27,7 +28,6 @@ from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
-from bot.vocabulary import IssueId, Permission
 
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""

@@ -3,21 +3,21 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan_stage import may_see_plan_cost
 from bot.dashboard.review.outlook import MergeOutlook, describe_outlook
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import describe_reviews
-from bot.features.awareness.stage.description import describe_plan_stage
-from bot.features.awareness.stage.finder import StageFinder
-from bot.features.awareness.stage.usage import sum_plan_usage
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem, Review
-from bot.features.checks.review_groups import VerdictGroup, group_verdicts
-from bot.features.merging.tools.service import JudgedListing
+from bot.features.oversight.awareness.stage.description import describe_plan_stage
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.usage import sum_plan_usage
+from bot.features.oversight.review.data import NamedItem, Review
+from bot.features.oversight.review.groups import VerdictGroup, group_verdicts
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.pulls.merging.tools.service import JudgedListing
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
-from bot.vocabulary import IssueId
 from bot.work.endings import is_done
 from bot.work.plan import find_contained_work
 

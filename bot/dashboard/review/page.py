@@ -3,6 +3,7 @@
 import asyncio
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Page, Request, Viewer
@@ -18,20 +19,19 @@ from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, fin
 from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.review.workflows import WaitingWorkflows, describe_waiting_workflows
 from bot.dashboard.translation import message
-from bot.features.checks.conversation import describe_conversation
-from bot.features.checks.issue_review import list_verdicts
-from bot.features.checks.pin_review import describe_pins
-from bot.features.checks.review import describe_review
-from bot.features.checks.review_data import Review, UnchangedIssue
-from bot.features.checks.review_groups import name_equal_diffs
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.merging.prediction import predict_from_state
-from bot.features.merging.trial_texts import (
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.oversight.review.builder import describe_review
+from bot.features.oversight.review.conversation import describe_conversation
+from bot.features.oversight.review.data import Review, UnchangedIssue
+from bot.features.oversight.review.groups import name_equal_diffs
+from bot.features.oversight.review.issue_review import list_verdicts
+from bot.features.oversight.review.pin_review import describe_pins
+from bot.features.pulls.merging.prediction import predict_from_state
+from bot.features.pulls.merging.trial_texts import (
     PinReader,
 )
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage
-from bot.vocabulary import IssueId, Permission, RepoId
 
 
 @dataclass(kw_only=True)

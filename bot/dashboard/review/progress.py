@@ -4,11 +4,11 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.review.remarks.unsent import save_typed_remarks
 from bot.dashboard.review.store import NoteKind, NoteStore
 from bot.dashboard.submitting import PageOutdated, find_item_by_path
-from bot.vocabulary import IssueId
 
 VIEWED_ROUTE = "/actions/viewed"
 READ_ROUTE = "/actions/read"

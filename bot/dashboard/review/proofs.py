@@ -2,18 +2,18 @@
 
 from collections.abc import Iterable
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Permission, RepoId, Visibility
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Viewer
 from bot.dashboard.review.rows import PullRow
-from bot.features.merging.trial_texts import (
+from bot.features.agents.runs.plan_review.report import PlanReviewReport
+from bot.features.pulls.merging.trial_texts import (
     list_pin_repos,
 )
-from bot.features.runs.plan_review.report import PlanReviewReport
-from bot.features.runs.verdicts.wording import Remark
-from bot.frozen import replace
+from bot.findings.wording import Remark
 from bot.record.proof import clean_proof, clean_record
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
-from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
 
 async def may_read_code(repo: RepoId, viewer: Viewer) -> bool:

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import Viewer
 from bot.dashboard.questions import QuestionRow
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.story_data import RequestRow, Story
-from bot.features.checks.review_data import DeliveryReview, IssueReview, NamedItem, PullReview, UnchangedIssue
-from bot.vocabulary import IssueId
+from bot.features.oversight.review.data import DeliveryReview, IssueReview, NamedItem, PullReview, UnchangedIssue
 
 
 @dataclass(kw_only=True)

@@ -11,13 +11,13 @@ from typing import Generic, TypeVar
 import msgspec
 import structlog
 
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import make_private_folder, write_private_file
-from bot.vocabulary import IssueId, ItemState, RepoId
 
 MAX_NOTE_BYTES = 500_000
 MAX_NOTES_PER_VIEWER = 100

@@ -4,17 +4,18 @@ import re
 from urllib.parse import quote
 
 from bot.api.remarks import strip_repair_command
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.review.rows import IssueRow, PullRow, find_named_item
 from bot.dashboard.review.story_data import CriterionRow, QuestionRow, ReplyRow, RequestRow, Story
 from bot.dashboard.runs.access import TRANSCRIPT_PERMISSION, may_read_all_code
 from bot.dashboard.submitting import format_item_path
-from bot.features.checks.issue_review import read_text
-from bot.features.merging.comments.report import CommentReport
-from bot.features.runs.repair_triggers import build_request_trigger, list_repair_triggers
-from bot.features.runs.verdicts.rule import VerdictCause
-from bot.frozen import replace
+from bot.features.agents.runs.repair_triggers import build_request_trigger, list_repair_triggers
+from bot.features.oversight.review.issue_review import read_text
+from bot.features.pulls.merging.comments.report import CommentReport
+from bot.findings.of_commits import VerdictCause
 from bot.github.own.seal import find_seal
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
@@ -35,7 +36,6 @@ from bot.state.feature_tables.replies import list_replies
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.section import strip_sections
-from bot.vocabulary import IssueId, Permission, TextId
 
 MAX_TEXT_CHARS = 8_000
 """A longer description, answer or request is cut."""

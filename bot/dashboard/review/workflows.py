@@ -3,14 +3,14 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import Forbidden, FormNotice, Request, Viewer
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
-from bot.features.checks.review_data import NamedItem
-from bot.features.runs.workflows.facts import WorkflowApprovalCalled
-from bot.features.runs.workflows.waiting import find_shown_diffs, group_diffs, list_waiting_issues, name_version
-from bot.vocabulary import IssueId, Permission
+from bot.features.agents.runs.workflows.facts import WorkflowApprovalCalled
+from bot.features.agents.runs.workflows.waiting import find_shown_diffs, group_diffs, list_waiting_issues, name_version
+from bot.features.oversight.review.data import NamedItem
 
 
 @dataclass(frozen=True)

@@ -1,5 +1,6 @@
 """Decides who may see a profile, and who may read a run's output, which may quote all code that the run was given."""
 
+from bot.basics.vocabulary import IssueId, Permission, RepoId, Visibility
 from bot.dashboard.page import BotParts, Viewer
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.policy import Agent
@@ -8,7 +9,6 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.visibility import may_show_code
-from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
 TRANSCRIPT_PERMISSION = Permission.WRITE
 """An agent may print any file of its machine, so public code does not make its transcript public."""

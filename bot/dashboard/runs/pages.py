@@ -6,6 +6,7 @@ The cost is for those who may write in the issue's repository. ``runs/access.py`
 from collections.abc import Iterable
 from typing import TypedDict
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format_iso_time
 from bot.dashboard.paging import PagedRows, paginate, replace_rows
@@ -16,11 +17,11 @@ from bot.dashboard.runs.transcript import TRANSCRIPT_PAGE
 from bot.dashboard.runs.usage import add_live_usage, apply_latest_report, describe_reviews, may_see_cost, sum_usage
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.claims.rules import identify_wait_for_person
-from bot.features.runs.comment.feature import TEXTS
-from bot.features.runs.limits import build_budget, list_running_bookings
+from bot.features.agents.claims.rules import identify_wait_for_person
+from bot.features.agents.runs.comment.feature import TEXTS
+from bot.features.agents.runs.limits import build_budget, list_running_bookings
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
@@ -34,7 +35,6 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.holds import find_open_question, find_unsettled_question
-from bot.vocabulary import IssueId, Permission
 from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_issue_in_served_repo
 

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.dashboard.questions import QuestionRow
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
 
 RunState = Literal["running", "stopping", "stopped", "asking", "continuing", "ended"]
 

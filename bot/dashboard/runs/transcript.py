@@ -10,9 +10,9 @@ from bot.dashboard.paging import parse_page_number
 from bot.dashboard.runs.access import may_read_transcript
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.runs.service.transcript_store import AttemptTranscript, TranscriptStore
+from bot.features.agents.runs.service.transcript_store import AttemptTranscript, TranscriptStore
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.text.secrets import SecretScanner
 

@@ -1,10 +1,10 @@
 """Adds up the time and cost of an issue's agents, including what the running one has used so far."""
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
-from bot.frozen import replace
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, AgentAttempt, AttemptBooking, Run, Usage, find_booking
-from bot.vocabulary import IssueId, Permission
 
 
 def sum_usage(run: Run, parts: BotParts) -> Usage:

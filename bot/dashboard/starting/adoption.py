@@ -1,13 +1,13 @@
 """Offers the adoption once there is a plan, since a first start without one does not ask for it."""
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.submitting import authorize_form_item, raise_if_refused, submit_for_decision
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
 from bot.orchestrator.inputs.adoption import find_proposal_issue, is_adopted
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.state.feature_tables.adoption import find_adoption_stop
-from bot.vocabulary import IssueId, Permission
 
 
 def find_plan_to_adopt(viewer: Viewer, parts: BotParts) -> NamedItem | None:

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Mapping
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.dashboard.page import Forbidden, NotFound, Request, Viewer
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.errors import Misconfigured, UserMistake
-from bot.features.preflight.report import CommandChange, CommandLines, CommandSearch, SearchRequest
-from bot.features.preflight.texts import CommandsRefused
-from bot.features.preflight.tools.service import CommandEditor, PreflightService
+from bot.features.oversight.preflight.texts import CommandsRefused
+from bot.features.oversight.preflight.tools.service import CommandEditor, PreflightService
+from bot.runner_api.preflight import CommandChange, CommandLines, CommandSearch, SearchRequest
 
 _VERSION_PREFIX = "commands-version:"
 _ONLY_OPERATOR_MESSAGE = message("Only the operator of ecos up may accept or change test commands.")

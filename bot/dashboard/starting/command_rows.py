@@ -3,8 +3,15 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import Language
 from bot.dashboard.starting.command_forms import format_form_key, list_edited_commands
-from bot.features.preflight.report import (
+from bot.features.oversight.preflight.texts import (
+    describe_base_test,
+    describe_command_outcome,
+    describe_search,
+    list_accepting_words,
+)
+from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
     CommandOffer,
@@ -12,14 +19,7 @@ from bot.features.preflight.report import (
     PlannedCommands,
     Preflight,
 )
-from bot.features.preflight.texts import (
-    describe_base_test,
-    describe_command_outcome,
-    describe_search,
-    list_accepting_words,
-)
 from bot.system.terminal import shell_join
-from bot.vocabulary import Language
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

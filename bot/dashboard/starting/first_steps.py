@@ -4,17 +4,17 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import islice
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.starting.offers import StartButtons, offer_buttons
 from bot.dashboard.starting.plan_files import PlanFileRow, build_file_rows, list_visible_files
-from bot.features.checks.issue_review import name_item
-from bot.features.checks.review_data import NamedItem
-from bot.features.plan_finder.report import FileListGap, list_incomplete_repositories
+from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.issue_review import name_item
+from bot.features.upkeep.plan_finder.report import FileListGap, list_incomplete_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.reachability import is_importing
-from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo

@@ -3,23 +3,23 @@
 from typing import TypedDict
 
 from bot.api.caller import Caller, build_caller
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.dashboard.page import BotParts, Forbidden, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.dashboard.submitting import DECISION_TIMEOUT_SECONDS
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
-from bot.features.drafts.table import OPEN_DRAFTS, DraftProgress, compute_draft_progress, list_open_drafts
-from bot.features.runs.service.requesting import (
+from bot.features.agents.runs.service.requesting import (
     RunsWithOtherPlan,
     preselect_together,
     set_run_together,
 )
+from bot.features.plans.drafts.table import OPEN_DRAFTS, DraftProgress, compute_draft_progress, list_open_drafts
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.plan import is_finished_plan
 from bot.work.runnable import is_plan
 from bot.work.status import is_open_issue_in_served_repo

@@ -3,15 +3,15 @@
 from collections.abc import Mapping, Sequence
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, NotFound, Viewer
 from bot.dashboard.translation import message
-from bot.features.checks.review_data import NamedItem
-from bot.features.plan_files.master_issue import list_master_issues, make_file_key
-from bot.features.plan_files.refusal import FileRefusalReason
-from bot.features.plan_files.service.writing import REQUIRED_PERMISSION
-from bot.features.plan_finder.report import PlanFileLink, describe_plan_file, list_plan_files
-from bot.vocabulary import IssueId, RepoId
+from bot.features.agents.plan_files.master_issue import list_master_issues, make_file_key
+from bot.features.agents.plan_files.refusal import FileRefusalReason
+from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION
+from bot.features.oversight.review.data import NamedItem
+from bot.features.upkeep.plan_finder.report import PlanFileLink, describe_plan_file, list_plan_files
 
 PLAN_FILES_ROUTE = "/plan-files"
 SPLIT_REFUSAL_TEXTS = {

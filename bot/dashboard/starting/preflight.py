@@ -5,24 +5,24 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TypedDict
 
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.starting.command_forms import handle_command_buttons, list_visible_repositories
 from bot.dashboard.starting.command_rows import RepositoryRow, list_repository_rows
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.errors import Misconfigured, Outage
-from bot.features.checks.review_data import NamedItem
-from bot.features.preflight.report import CommandOffer, PreflightRequest, Problem
-from bot.features.preflight.texts import (
+from bot.features.oversight.preflight.texts import (
     describe_base_test,
     describe_command_offer,
     describe_finding,
     describe_search,
     describe_settings,
 )
-from bot.features.preflight.tools.time_limit import QUICK_CHECK_SECONDS
+from bot.features.oversight.preflight.tools.time_limit import QUICK_CHECK_SECONDS
+from bot.features.oversight.review.data import NamedItem
+from bot.runner_api.preflight import CommandOffer, PreflightRequest, Problem
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId
 
 
 class PreflightCard(TypedDict):

@@ -10,22 +10,22 @@ from typing import TypedDict
 
 import structlog
 
+from bot.basics.errors import Outage, UserMistake
 from bot.dashboard.page import BotParts, Forbidden, FormPage, Request, Viewer
 from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
 from bot.dashboard.starting.command_rows import restore_edited_commands
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS
 from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
-from bot.features.drafts.table import list_open_drafts
-from bot.features.plan_files.arguments import TypedPlan, TypedPlanPreview
-from bot.features.plan_files.master_issue import PlanFile
-from bot.features.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.plan_files.service.starting import start_without_plan
-from bot.features.plan_files.service.typed import prepare_typed_plan
-from bot.features.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
-from bot.features.split.choice.selectors import join_repository_names, split_repository_names
-from bot.features.split.names import can_file_issues
+from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanPreview
+from bot.features.agents.plan_files.master_issue import PlanFile
+from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.plan_files.service.starting import start_without_plan
+from bot.features.agents.plan_files.service.typed import prepare_typed_plan
+from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
+from bot.features.agents.split.choice.selectors import join_repository_names, split_repository_names
+from bot.features.agents.split.names import can_file_issues
+from bot.features.plans.drafts.table import list_open_drafts
 from bot.github.writes.marker import hash_text
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import DashboardCommandSubmitted

@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.github import ci
 from bot.github.changes import ListEndpoint
 from bot.github.evidence.job_log import extract_failed_step_lines

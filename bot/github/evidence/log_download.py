@@ -7,7 +7,7 @@ import asyncio
 
 import httpx
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.github.evidence.job_log import ERROR_PREFIX, GAP_MARKER
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.system.network.clients import create_client

@@ -3,10 +3,10 @@
 https://docs.github.com/rest/commits/commits#compare-two-commits
 """
 
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer, quote_path_segment, require_answer
-from bot.vocabulary import InstallationId, RepoName
 
 MAX_COMPARISON_FILES = 300
 """The greatest number of files that GitHub lists for a comparison. It does not say that there are more."""

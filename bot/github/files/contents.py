@@ -6,10 +6,10 @@ https://docs.github.com/rest/repos/contents#get-repository-content
 from base64 import b64decode
 from typing import Any
 
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, quote_path_segment, require_answer, require_success
-from bot.vocabulary import InstallationId, RepoName
 
 MAX_CONTENT_BYTES = 1_000_000
 """The size of the largest file whose contents GitHub sends."""

@@ -6,11 +6,11 @@ https://docs.github.com/rest/git. ``tree.py`` builds the requests for a commit a
 from base64 import b64decode
 from typing import TypeVar
 
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.files.comparison import CommitId, ComparedCommit
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_if_present, quote_path_segment, require_answer
-from bot.vocabulary import InstallationId, RepoName
 
 T = TypeVar("T")
 _NO_OBJECT_STATUSES = (409, 422)

@@ -6,12 +6,12 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 from collections.abc import Mapping, Sequence
 from dataclasses import field
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.changes import ListEndpoint
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer, quote_path_segment, require_answer, require_success
-from bot.vocabulary import InstallationId, RepoName
 
 DEFAULT_BRANCH = "HEAD"
 _NO_COMMIT_STATUSES = (404, 409, 410, 451)

@@ -8,6 +8,7 @@ import json
 from datetime import datetime
 from typing import Any
 
+from bot.basics.vocabulary import Instant, IssueRef, UserId
 from bot.github.changes import IssueEvent, Json
 from bot.github.objects import GitHubAccount, GitHubShape, Id, to_instant, try_parse_shape
 from bot.github.own.authorship import AuthorshipResolver, ObservedChange, ObservedText, TrueAuthor
@@ -19,7 +20,6 @@ from bot.github.thumbs import GitHubReaction
 from bot.github.writes.marker import blank_counted_commands_mark
 from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
 from bot.text.section import strip_sections
-from bot.vocabulary import Instant, IssueRef, UserId
 
 STAND_IN_SLUG = "ecos"
 STAND_IN_ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{STAND_IN_SLUG}[bot]", "type": "Bot"}

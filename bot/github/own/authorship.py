@@ -3,12 +3,12 @@
 from collections.abc import Callable
 from enum import Enum, auto
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 from bot.github.own.journal import OwnWriteJournal, PostedText
 from bot.github.own.seal import Seal
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import State
-from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 
 MAX_WRITE_DELAY = Duration(60_000)
 """The time within which a write reaches GitHub, unless the sending machine goes to sleep."""

@@ -7,8 +7,8 @@ ledger must not undo the record of what is on GitHub.
 from collections.abc import Callable
 from typing import Any
 
-from bot.frozen import dataclass
-from bot.vocabulary import Instant, UserId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, UserId
 
 SCHEMA = """
 PRAGMA synchronous = FULL;

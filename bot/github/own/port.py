@@ -5,7 +5,8 @@ attributes those writes to a bot's account.
 from collections.abc import Callable
 from dataclasses import replace
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration, Instant, RepoName, UserId
 from bot.github.own.attribution import AuthorRewriter, find_item_ref, parse_observed_text
 from bot.github.own.authorship import AuthorshipResolver
 from bot.github.own.journal import OwnWriteJournal
@@ -17,7 +18,6 @@ from bot.github.reconcile import read_date_header
 from bot.github.writes.marker import find_marker, is_kept_comment_marker
 from bot.state.repo_settings import resolve_settings
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Duration, Instant, RepoName, UserId
 
 TEXTS = MessageTemplates(__file__)
 GITHUB_TIME_RESOLUTION = Duration(1_000)

@@ -6,7 +6,7 @@ ecos's own comments.
 
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.escape import unescape_github_text
 
 _HEAD_AND_QUOTE = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"

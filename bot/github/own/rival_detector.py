@@ -4,9 +4,9 @@ which installation of ecos keeps writing.
 
 from collections.abc import Callable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueRef, UserId
 from bot.github.own.writer_mark import WriterMark
-from bot.vocabulary import Instant, IssueRef, UserId
 
 
 @dataclass(frozen=True, slots=True)

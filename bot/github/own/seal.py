@@ -5,9 +5,9 @@ follows the usual marker.
 import hmac
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.github.writes.marker import hash_text
-from bot.vocabulary import Instant
 
 SEAL_PREFIX = "ecos:by "
 """The words that begin every seal. A text without them has no seal."""

@@ -4,10 +4,10 @@ import re
 from collections.abc import Callable, Mapping
 from urllib.parse import unquote
 
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.github.changes import IssueEvent
 from bot.github.own.seal import compute_normalized_digest
 from bot.github.port import Call
-from bot.vocabulary import IssueRef, RepoName
 
 _ISSUES_PATH = re.compile(r"/repos/([^/]+)/([^/]+)/(issues(?:/.*)?)\Z")
 _PULL_PATH = re.compile(r"/repos/([^/]+)/([^/]+)/pulls/([0-9]+)\Z")

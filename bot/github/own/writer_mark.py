@@ -7,10 +7,10 @@ comment last.
 
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, RepoName
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.own.seal import compute_normalized_digest
-from bot.vocabulary import Instant, RepoName
 
 WRITER_MARK_PREFIX = "ecos:writer "
 """The words that begin every writer mark. A text without them has no mark."""

@@ -8,9 +8,9 @@ The module is sans-IO: time is passed in.
 
 from collections import deque
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.port import Call, NoAnswer, Outcome
 from bot.github.spending.window import SlidingWindow
-from bot.vocabulary import Duration, Instant
 
 MAX_RESPONSE_TIME = Duration(10_000)
 """The longest time that a request can take, since GitHub ends one that takes longer."""

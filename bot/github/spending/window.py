@@ -2,8 +2,8 @@
 
 from collections import deque
 
-from bot.frozen import dataclass, field
-from bot.vocabulary import Duration, Instant
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Duration, Instant
 
 
 @dataclass(slots=True)

@@ -5,13 +5,13 @@ https://docs.github.com/rest/issues/assignees
 
 from typing import Any
 
+from bot.basics.vocabulary import IssueRef, UserId
 from bot.github.changes import build_issue_events_call
 from bot.github.objects import GitHubAccount, GitHubShape, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, RetryLater, fetch_pages_and_classify, postpone_or_give_up
 from bot.github.writes.single_call import send_planned_call
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
-from bot.vocabulary import IssueRef, UserId
 
 
 class _AssignmentEvent(GitHubShape):

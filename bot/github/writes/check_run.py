@@ -14,8 +14,9 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import Any
 
-from bot.errors import BrokenInvariant
-from bot.frozen import dataclass, field
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import RepoId
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
@@ -24,7 +25,6 @@ from bot.github.writes.own_comments import build_repository_path
 from bot.github.writes.retry_timing import compute_settle_time
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.detail import CheckKept, Details
-from bot.vocabulary import RepoId
 
 DEPENDENCIES_CHECK_NAME = "ecos / dependencies"
 """The name of the check that a pull request may have to pass before it merges."""

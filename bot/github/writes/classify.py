@@ -8,15 +8,15 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from typing import Any
 
-from bot.backoff import compute_backoff
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import build_next_page_call
 from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
 from bot.github.writes.task import GivenUp, TimedOutcome, WritePostponed, WriteTask
-from bot.vocabulary import Duration, Instant
 
 MIN_RETRY_DELAY = Duration(1_000)
 MAX_RETRY_DELAY = Duration(15 * 60_000)

@@ -4,7 +4,8 @@ GitHub moves the comments shortly after the issue, so the thread is checked twic
 removed only if nobody has edited it, since an edited section belongs to the person who edited it.
 """
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Instant
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up
 from bot.github.writes.issue_body import fetch_issue_body, write_issue_body
 from bot.github.writes.marker import is_kept_comment_marker
@@ -12,7 +13,6 @@ from bot.github.writes.own_comments import DeletedComments, Found, delete_commen
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import CleanUpAfterTransfer
 from bot.text.section import find_section, list_section_names, set_section
-from bot.vocabulary import Instant
 
 
 async def clean_up_transferred_issue(task: WriteTask) -> WriteResult:

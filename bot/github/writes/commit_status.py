@@ -10,7 +10,7 @@ https://docs.github.com/rest/commits/statuses
 from dataclasses import asdict, replace
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import (

@@ -9,7 +9,7 @@ https://docs.github.com/rest/issues/issues#update-an-issue
 from functools import partial
 from typing import Any
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.reader import RestIssue

@@ -6,7 +6,7 @@ https://docs.github.com/rest/issues/labels
 from typing import Any
 from urllib.parse import quote
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.github.objects import GitHubShape, extract_label_names, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify

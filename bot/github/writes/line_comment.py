@@ -7,7 +7,7 @@ https://docs.github.com/rest/pulls/comments#create-a-review-comment-for-a-pull-r
 
 from functools import partial
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.github.files.comparison import (
     CommitComparison,
     PullCommitRange,

@@ -6,7 +6,8 @@ https://docs.github.com/rest/issues/issues#create-an-issue
 from dataclasses import replace
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.github import listing
 from bot.github.objects import FetchedItem, parse_shape, to_actor
 from bot.github.port import Call
@@ -25,7 +26,6 @@ from bot.github.writes.retry_timing import classify_failure_with_quiet_period, c
 from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
-from bot.vocabulary import Instant
 
 CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
 """The body of the request that closes an issue as not planned."""

@@ -8,7 +8,8 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Instant, UserId
 from bot.github.comment import build_comment_path as path_of
 from bot.github.listing import add_since_filter
 from bot.github.objects import Comment, parse_shape, to_instant
@@ -24,7 +25,6 @@ from bot.github.writes.marker import find_marker
 from bot.github.writes.task import WriteTask
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.link import Origin
-from bot.vocabulary import CommentId, Instant, UserId
 
 MAX_CLOCK_SKEW_MS = 10 * 60_000
 """How many milliseconds GitHub's clock may be behind ours."""

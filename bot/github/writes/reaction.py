@@ -7,7 +7,8 @@ https://docs.github.com/rest/reactions/reactions
 
 from typing import Any
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import CommentId
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.thumbs import GitHubReaction
@@ -15,7 +16,6 @@ from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_o
 from bot.github.writes.own_comments import build_comment_path, build_thread_path
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.action import React, Unreact
-from bot.vocabulary import CommentId
 
 
 async def add_reaction(task: WriteTask) -> WriteResult:

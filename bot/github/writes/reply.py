@@ -5,7 +5,8 @@ https://docs.github.com/rest/issues/comments
 
 from collections.abc import Awaitable, Callable
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Instant
 from bot.github.port import Call
 from bot.github.writes.classify import (
     CallResult,
@@ -38,7 +39,6 @@ from bot.github.writes.retry_timing import classify_failure_with_quiet_period, c
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.action import Reply, WithdrawOwnComment
 from bot.record.comment import CommentKind
-from bot.vocabulary import Instant
 
 FindPosted = Callable[[WriteTask], Awaitable[Found | PermanentRefusal | RetryLater]]
 CreateComment = Callable[[WriteTask, str], Awaitable[CallResult]]

@@ -5,7 +5,8 @@ texts are by people: the last one stays, and a notice in the thread reports the 
 it is in doubt which text is the last.
 """
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
@@ -14,7 +15,6 @@ from bot.github.writes.task import GivenUp, SettleResult, WritePerformed, WriteP
 from bot.record.action import Restore
 from bot.text.markdown.blocks import normalize_newlines
 from bot.text.section import copy_sections_to_other_body, strip_sections
-from bot.vocabulary import Duration, Instant
 
 WEBHOOK_WAIT = Duration(15 * 60_000)
 """How long to wait for a webhook that tells whether an edit is lost. Ecos fetches a missing webhook within minutes."""

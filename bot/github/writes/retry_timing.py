@@ -5,9 +5,9 @@ is retried before that. After a retry both writes may appear, so the result is c
 one cannot appear any more.
 """
 
+from bot.basics.vocabulary import Instant
 from bot.github.writes.classify import PermanentRefusal, RetryLater, postpone_or_give_up
 from bot.github.writes.task import GivenUp, WritePostponed, WriteTask
-from bot.vocabulary import Instant
 
 
 def compute_earliest_retry_time(task: WriteTask) -> Instant:

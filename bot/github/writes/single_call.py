@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call
 from bot.github.writes.classify import (

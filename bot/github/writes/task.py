@@ -5,14 +5,14 @@ Times are passed as values: nothing in this file, or in the code that performs a
 
 from collections.abc import Awaitable, Callable
 
-from bot.errors import BrokenInvariant
-from bot.frozen import dataclass, field
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import CommentId, Duration, Index, InstallationId, Instant, IssueId, RepoId, RepoName, UserId
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.read_round import RunConcurrently, run_in_turn
 from bot.record.action import Action, ActionId
 from bot.record.detail import Details
-from bot.vocabulary import CommentId, Duration, Index, InstallationId, Instant, IssueId, RepoId, RepoName, UserId
 
 
 @dataclass(frozen=True, slots=True)

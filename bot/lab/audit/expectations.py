@@ -6,7 +6,7 @@ The kinds are those of ``docs/dev/story.md``. An unknown kind is an error; it is
 import re
 from collections.abc import Callable, Iterator, Mapping
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.lab.audit.checks import judge_check, judge_mergeable
 from bot.lab.audit.evidence import Evidence
 from bot.lab.audit.journal_file import Comment, marker, read

@@ -15,7 +15,7 @@ from typing import Any
 
 import apsw
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 
 Json = Mapping[str, Any]
 

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from hashlib import sha256
 
+from bot.basics.vocabulary import Permission
 from bot.lab.audit.ledger_file import Entry, Json, LedgerFile
-from bot.vocabulary import Permission
 
 Place = tuple[int, int]
 """Repository id and number of an item."""

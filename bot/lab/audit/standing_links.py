@@ -5,9 +5,9 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from bot.basics.vocabulary import Permission
 from bot.lab.audit.ledger_file import Json
 from bot.lab.audit.logbook import Place, place_of
-from bot.vocabulary import Permission
 
 
 class Link(NamedTuple):

@@ -5,12 +5,12 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from bot.api.arguments import Arguments, JsonObject
-from bot.features.claims.tools import arguments as tools
+from bot.basics.vocabulary import IssueId, IssueRef, RepoName
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
-from bot.vocabulary import IssueId, IssueRef, RepoName
+from bot.runner_api import agent_tools as tools
 
 LABEL = "claimed"
 

@@ -2,9 +2,9 @@
 
 from collections.abc import AsyncIterator, Sequence
 
+from bot.basics.vocabulary import Index
 from bot.log.port import ConsensusLog, Fence, LogGuarantees, Receipt, ReplicaStatus
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index
 
 
 class AgreementWrapper:

@@ -8,17 +8,17 @@ from functools import partial
 from typing import Any, TypeVar
 
 from bot.api.arguments import JsonObject, NameArguments
+from bot.app.operations import TOOLS
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Instant
 from bot.config.folder import get_operator_token_path
-from bot.errors import Outage, UserMistake
-from bot.features.claims.operations import ADD_AGENT, REVOKE_AGENT
-from bot.features.claims.tools.arguments import AgentRow
+from bot.features.agents.tools.operations import ADD_AGENT, REVOKE_AGENT
 from bot.lab.demo.run import GLANCE_S, DemoRun
 from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
-from bot.operations import TOOLS
 from bot.record.session import TASK_KINDS
+from bot.runner_api.agent_tools import AgentRow
 from bot.state.feature_tables.agents import find_agent_by_name
-from bot.vocabulary import Instant
 
 Answer = TypeVar("Answer")
 TRIES = 30

@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 from functools import partial
 from operator import itemgetter
 
-from bot.app import ReplicaTimeouts
+from bot.app.wiring import ReplicaTimeouts
+from bot.basics.vocabulary import DAY, Duration
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.crashable_bot import CrashKind
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
 from bot.messaging.bus.queue import QueueLimits
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
-from bot.vocabulary import DAY, Duration
 from bot.webhooks.endpoint import WebhookSettings
 
 KILLS = 20

@@ -4,7 +4,7 @@ import mmap
 import time
 from pathlib import Path
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 _BYTES = 8
 

@@ -11,16 +11,16 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 
 from bot.api.shared_socket import SharedSocket
-from bot.app import ReplicaAdapters, ReplicaTimeouts
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
+from bot.basics.errors import Outage
 from bot.config.settings import Settings
-from bot.errors import Outage
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.lab.demo.machine import Machine
 from bot.log.errors import Stopped
 from bot.log.port import ConsensusLog, Receipt
 from bot.record.entry import Proposal
-from bot.replica_lifecycle import Running, run_replica
 
 
 class CrashKind(Enum):

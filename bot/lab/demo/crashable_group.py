@@ -10,7 +10,8 @@ import click
 
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
-from bot.app import ReplicaAdapters, ReplicaTimeouts, open_ledger
+from bot.app.lifecycle import Running
+from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts, open_ledger
 from bot.cluster.group.founding import build_founding_write
 from bot.cluster.group.local import LOOPBACK, LocalGroup, allocate_local_seats
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
@@ -27,7 +28,6 @@ from bot.config.settings import Settings
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
-from bot.replica_lifecycle import Running
 from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import write_private_file
 from bot.system.tasks import wait_for

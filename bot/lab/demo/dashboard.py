@@ -4,10 +4,10 @@ from contextlib import AsyncExitStack
 from dataclasses import replace
 
 from bot.api.server import open_listening_socket
-from bot.app import ReplicaAdapters
+from bot.app.wiring import ReplicaAdapters
+from bot.basics.errors import Misconfigured
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.settings import Settings
-from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.web.oauth import admins
 

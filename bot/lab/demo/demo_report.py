@@ -6,7 +6,8 @@ from pathlib import Path
 
 import apsw
 
-from bot.errors import BrokenInvariant, Misconfigured
+from bot.basics.errors import BrokenInvariant, Misconfigured
+from bot.basics.vocabulary import StateHash
 from bot.lab.audit.auditor import Audit, audit, gather
 from bot.lab.audit.checks import pulls_of
 from bot.lab.audit.evidence import FinalRepository, Scene
@@ -19,7 +20,6 @@ from bot.lab.sandbox.stories.story import Story
 from bot.log.reader import LedgerReader
 from bot.state.fold import evolve
 from bot.state.snapshot import compute_state_hash
-from bot.vocabulary import StateHash
 
 COUNTS = (
     *("deliveries", "decided", "actions", "links", "comments", "drafts"),

@@ -4,6 +4,7 @@ import re
 from itertools import chain
 from pathlib import Path
 
+from bot.basics.vocabulary import IssueId, ItemKind, RepoName
 from bot.config.folder import get_bot_address_path
 from bot.config.pbft import EXECUTOR_NAME
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
@@ -12,7 +13,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
 from bot.system.terminal import format_command_line, format_program_invocation, format_set_variables, shell_quote
-from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
 """The item at the end of a check's title, such as "Waits for FLUENCE#20"."""

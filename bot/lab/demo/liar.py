@@ -5,12 +5,13 @@ import uuid
 from collections.abc import Sequence
 from contextlib import suppress
 
-from bot.app import Bot
+from bot.app.wiring import Bot
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DeliveryId, ReplicaId
 from bot.cluster.pbft.runner import PBFT_TOPIC, approve_everything
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.messages import Message, Phase, Prepare, PrePrepare, decode, encode, hash_batch, hash_bytes
-from bot.errors import Outage
-from bot.frozen import replace
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.log.port import ConsensusLog, Receipt
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
@@ -22,7 +23,6 @@ from bot.record.inbound import CommentWritten
 from bot.record.message import HourlyReplyLimitReached
 from bot.record.payload import Decided, Received, make_webhook_cause
 from bot.record.text import SALT_BYTES, make_salted_text
-from bot.vocabulary import DeliveryId, ReplicaId
 
 FORGED_DECISIONS = 3
 """As the primary it forges so many. Then it proposes different batches to different replicas."""

@@ -3,11 +3,11 @@
 from dataclasses import dataclass, field
 
 from bot.api.arguments import Arguments, JsonObject
-from bot.features.claims.tools import arguments as tools
+from bot.basics.vocabulary import IssueRef
 from bot.lab.audit.teamwork import issue_named, ref_named
 from bot.lab.demo.players import SHORT, Players
 from bot.lab.sandbox import acts
-from bot.vocabulary import IssueRef
+from bot.runner_api import agent_tools as tools
 
 PLAN, PAGE, MAIL = "shop/web#3", "shop/web#4", "shop/mail#3"
 QUESTION, ANSWER = "@marie: is the balance in cents or in euros?", "In cents, as in the database."

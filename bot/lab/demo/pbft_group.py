@@ -9,14 +9,16 @@ from pathlib import Path
 
 import click
 
-from bot.app import ReplicaAdapters, ReplicaTimeouts
+from bot.app.lifecycle import Running
+from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import DeliveryId, Instant
 from bot.cluster.group.local import LocalGroup, allocate_local_seats
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.cluster.untrusted.founding import write_member_files
 from bot.config.folder import get_ledger_path, make_data_folder
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.settings import Settings
-from bot.errors import BrokenInvariant
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
@@ -24,9 +26,7 @@ from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.payload import make_webhook_cause
-from bot.replica_lifecycle import Running
 from bot.system.child_process import ChildProcess
-from bot.vocabulary import DeliveryId, Instant
 
 NAMES = "abcd"
 FIRST, LIAR = "a", "b"

@@ -10,13 +10,13 @@ from pathlib import Path
 
 import structlog
 
-from bot.app import ReplicaAdapters
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import ReplicaAdapters
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
-from bot.replica_lifecycle import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import freeze_and_tune_collector
 

@@ -5,12 +5,12 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from bot.api.arguments import Arguments, JsonObject
+from bot.app.operations import TOOLS
+from bot.basics.vocabulary import Instant
 from bot.lab.audit.teamwork import Answer
 from bot.lab.demo.run import DemoRun
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.operations import TOOLS
-from bot.vocabulary import Instant
 
 SHORT = 10
 """Minutes of the claims that expire. A guest's claim of an hour outlasts the jumps of the clock."""

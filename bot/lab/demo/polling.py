@@ -3,9 +3,10 @@
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bot.app import Bot
+from bot.app.wiring import Bot
+from bot.basics.vocabulary import Duration, Instant, Permission, RepoId
 from bot.config.settings import Settings
-from bot.features.polling.worker import Poller
+from bot.features.upkeep.polling.worker import Poller
 from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.records import User
@@ -15,7 +16,6 @@ from bot.lab.sandbox.world import World
 from bot.orchestrator.leader import Leader
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.system.clock import wall_clock
-from bot.vocabulary import Duration, Instant, Permission, RepoId
 
 INTERVAL = Duration(5_000)
 PACE = PollingSettings(

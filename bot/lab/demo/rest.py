@@ -1,7 +1,8 @@
 """Checks whether everything that was started in a demo run has ended. It changes nothing."""
 
-from bot import app
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.app import wiring
+from bot.basics.vocabulary import CommentId
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.pbft_group import PbftGroup
@@ -9,7 +10,6 @@ from bot.lab.sandbox import shell
 from bot.lab.sandbox.model.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
 from bot.record.payload import make_webhook_cause
-from bot.vocabulary import CommentId
 from bot.webhooks.translate.table import has_translator
 
 Bots = CrashableBot | CrashableGroup | PbftGroup
@@ -39,7 +39,7 @@ def asleep(bot: Bots, box: shell.Sandbox) -> bool:
     return run.shell.is_leading and run.shell.idle and followed
 
 
-def unseen_thumbs(bot: app.Bot, world: World) -> bool:
+def unseen_thumbs(bot: wiring.Bot, world: World) -> bool:
     """Whether a proposal has a 👍 or 👎 that the bot has not read yet: GitHub sends no webhook for it."""
     return any(
         draft.comment is not None and _is_unseen(one, draft.item.repo, bot)
@@ -49,16 +49,16 @@ def unseen_thumbs(bot: app.Bot, world: World) -> bool:
     )
 
 
-def _is_unseen(one: Reaction, repo: int, bot: app.Bot) -> bool:
+def _is_unseen(one: Reaction, repo: int, bot: wiring.Bot) -> bool:
     return one.content in _THUMBS and not bot.replica.has_received(f"thumb:{repo}:{one.id}")
 
 
-def missed(bot: app.Bot, world: World, app_id: int) -> bool:
+def missed(bot: wiring.Bot, world: World, app_id: int) -> bool:
     """Whether a webhook that the bot handles has reached it in no attempt."""
     return any(_is_missed(one, bot, app_id) for one in world.store.deliveries.values())
 
 
-def _is_missed(one: Delivery, bot: app.Bot, app_id: int) -> bool:
+def _is_missed(one: Delivery, bot: wiring.Bot, app_id: int) -> bool:
     failed = all(tried.status is None or not 0 < tried.status < 500 for tried in one.attempts)
     return (
         failed

@@ -16,17 +16,19 @@ from pathlib import Path
 
 import click
 
-from bot import app
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
+from bot.app import wiring
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import Duration, Instant
 from bot.config.crews import find_crew_python
 from bot.config.folder import find_ledger_to_read
 from bot.config.policy import parse_policy
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.features.claims.expiry import find_next_deadline
-from bot.features.drafts.table import OPEN_DRAFTS, DraftStage, compute_draft_progress
+from bot.features.agents.claims.expiry import find_next_deadline
+from bot.features.plans.drafts.table import OPEN_DRAFTS, DraftStage, compute_draft_progress
 from bot.github.app_permissions import MERGE_PERMISSIONS
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
@@ -51,9 +53,7 @@ from bot.lab.sandbox.stories.story import Story, StoryAct
 from bot.lab.sandbox.world import World
 from bot.messaging.jsonrpc import MAX_DEADLINE_MS
 from bot.record.policy import Policy
-from bot.replica_lifecycle import Running
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import Duration, Instant
 
 GLANCE_S = 0.005
 SILENCE_S = 0.2
@@ -221,7 +221,7 @@ class Variant:
     dashboard: bool = False
     pbft: bool = False
     poll: PollAs | None = None
-    timeouts: app.ReplicaTimeouts | None = None
+    timeouts: wiring.ReplicaTimeouts | None = None
     allowance: Limits | None = None
     crews: CrewSettings | None = None
     git: bool = False
@@ -262,7 +262,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None
         settings = polled.configured(settings) if polled else settings
-        adapters = app.ReplicaAdapters(clock, steady=None)
+        adapters = wiring.ReplicaAdapters(clock, steady=None)
         if variant.dashboard:
             settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:

@@ -7,6 +7,7 @@ Production code does not know it.
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import Index, Instant, IssueId, Term
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
@@ -19,7 +20,6 @@ from bot.record.fact import Fact, LinkEvidenceStated
 from bot.record.inbound import CommentWritten
 from bot.record.link import Evidence, Link
 from bot.record.payload import Decided, Done, Received, RepeatedWriteChecked
-from bot.vocabulary import Index, Instant, IssueId, Term
 
 NOWHERE = 2**40
 """The id of a comment that does not exist."""

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import DAY
 from bot.lab.sandbox.stories.story import LAST, Story, StoryAct
-from bot.vocabulary import DAY
 
 Scene = tuple[StoryAct, ...]
 MOST = 8

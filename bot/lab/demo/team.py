@@ -8,15 +8,15 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from bot.config.folder import get_operator_token_path
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.arguments import AgentRow
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.audit.teamwork import audit_team, issue_named, ref_named
 from bot.lab.demo.invitation import team_invitation
 from bot.lab.demo.obstacles import play_obstacles
 from bot.lab.demo.players import SHORT, Players
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.story import StoryAct
+from bot.runner_api import agent_tools as tools
+from bot.runner_api.agent_tools import AgentRow
 
 PLAN, FOR_GUESTS = "shop/api#1", "shop/docs#2"
 AGENTS = ("ada", "ben", "cleo", "dex")

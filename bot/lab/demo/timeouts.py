@@ -1,17 +1,17 @@
 """The App of the demo, and its time limits: for the bot in the demo's process, and for replicas in others."""
 
-from bot import app
+from bot.app import wiring
+from bot.basics.vocabulary import Duration
 from bot.cluster.pbft.engine import PbftRunnerSettings
 from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, FASTER, HOOK, JOBS
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
-from bot.vocabulary import Duration
 
 APP_ID = 29
 SECRET = "one secret for both sides of the stage"
-TIMEOUTS = app.ReplicaTimeouts(
+TIMEOUTS = wiring.ReplicaTimeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,

@@ -9,6 +9,7 @@ from typing import NotRequired, TypedDict
 
 import yaml
 
+from bot.basics.vocabulary import RepoName
 from bot.config.variables import DEMO_CONFIG_VARIABLE
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.submodules import SETUP_COMMAND, build_submodule_files
@@ -16,7 +17,6 @@ from bot.lab.sandbox.changes.change import By
 from bot.lab.sandbox.changes.code import write_files
 from bot.lab.sandbox.model.commits import Files
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 
 TEST_ARGUMENTS = ("-B", "-m", "unittest")
 """The arguments with which Python tests a repository of an example."""

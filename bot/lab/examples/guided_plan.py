@@ -5,11 +5,11 @@ import sys
 from dataclasses import dataclass, field
 from math import inf
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DraftId, IssueId, RepoId
 from bot.config.folder import get_operator_token_path
-from bot.errors import Outage
-from bot.features.drafts.table import list_open_drafts
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import ENROLL, SET
+from bot.features.agents.runs.operations import ENROLL, SET
+from bot.features.plans.drafts.table import list_open_drafts
 from bot.lab.examples.example import (
     TEST_ARGUMENTS,
     Example,
@@ -23,8 +23,8 @@ from bot.lab.runs.importing import run_tests
 from bot.lab.runs.lab import PROFILE, Lab
 from bot.lab.runs.together import GLANCE_SECONDS, SKIPPED_MILLISECONDS
 from bot.record.draft import DraftPurpose
+from bot.runner_api import runs
 from bot.state.feature_tables.merges import list_pulls_awaiting_merge
-from bot.vocabulary import DraftId, IssueId, RepoId
 
 VISITOR = "gerivdb"
 """The account as which the visitor signs in. The runner has its token."""

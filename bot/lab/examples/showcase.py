@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import page_of

@@ -5,6 +5,7 @@ import sys
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from bot.basics.vocabulary import RepoId, RepoName
 from bot.lab.examples.example import TEST_ARGUMENTS, Example
 from bot.lab.from_github.reader import find_issue, find_verdict_check, list_pulls
 from bot.lab.runs.importing import run_tests
@@ -13,7 +14,6 @@ from bot.lab.runs.person import name_of
 from bot.lab.runs.submodules import read_pins
 from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Comment
-from bot.vocabulary import RepoId, RepoName
 
 _NO_CODE = {".gitignore", ".gitmodules", "README.md"}
 

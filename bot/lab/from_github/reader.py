@@ -4,8 +4,8 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from bot.errors import Outage
-from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
+from bot.basics.errors import Outage
+from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import Lab
 from bot.lab.runs.person import name_of

@@ -4,14 +4,14 @@ from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 
+from bot.basics.vocabulary import Duration
 from bot.config.folder import get_bot_address_path, get_operator_token_path
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.demo.run import Variant
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.examples.example import Example, build_profile, install_profile
 from bot.lab.runs.lab import OWNER, PROFILE, Lab, Runner
-from bot.vocabulary import Duration
+from bot.runner_api.agent_tools import AgentRow
 
 MACHINES = ("north", "south")
 """Each has one runner, whose agent has the machine's name."""

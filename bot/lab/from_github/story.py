@@ -3,7 +3,8 @@
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoId
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.examples.example import (
     Example,
@@ -17,7 +18,6 @@ from bot.lab.from_github.servers import start_runners
 from bot.lab.runs.ci import ScriptedCi
 from bot.lab.runs.lab import OWNER, REVIEWER, USER, Event, Lab, Runner
 from bot.lab.sandbox.model.records import Comment
-from bot.vocabulary import RepoId
 
 SCRIPTED = (
     "The planner, the agents, their reviewer, CI, marie and paul are scripted, and GitHub is simulated.\n"

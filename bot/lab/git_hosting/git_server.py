@@ -11,6 +11,7 @@ from immutables import Map
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.basics.vocabulary import RepoId, RepoName, UserId
 from bot.lab.git_hosting.push_rules import PushRules, refuse_push
 from bot.lab.git_hosting.repositories import HEADS, OLDEST_GIT, TAGS, Repositories
 from bot.lab.sandbox import acts
@@ -28,7 +29,6 @@ from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shell import Sandbox
 from bot.lab.sandbox.workflow_rights import find_missing_workflow_right
 from bot.runner.git.program import check_git_version
-from bot.vocabulary import RepoId, RepoName, UserId
 
 FETCH, PUSH = "git-upload-pack", "git-receive-pack"
 PUSHED = "GitPush"

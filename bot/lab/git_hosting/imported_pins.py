@@ -6,6 +6,7 @@ from dataclasses import replace
 from itertools import permutations
 from pathlib import Path
 
+from bot.basics.vocabulary import PinKind
 from bot.config.programs import read_program_output
 from bot.lab.git_hosting.git_server import GitServer
 from bot.lab.git_hosting.repositories import HEADS
@@ -20,7 +21,6 @@ from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.table import find_pins
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.toolchains.uses.direct_pins import find_direct_pins
-from bot.vocabulary import PinKind
 
 COMMIT_MESSAGE = "Take the other repositories from the simulated GitHub"
 

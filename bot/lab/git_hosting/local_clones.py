@@ -4,8 +4,8 @@ import re
 import subprocess
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.programs import read_program_output
-from bot.errors import Misconfigured
 from bot.lab.git_hosting.git_server import GitServer
 from bot.lab.git_hosting.repositories import HEADS, TAGS
 from bot.lab.sandbox.model.records import Repository

@@ -6,10 +6,10 @@ from functools import partial
 from io import BytesIO
 from tempfile import TemporaryDirectory
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.git_hosting.repositories import HEADS, Repositories
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.workflow_rights import WORKFLOW_FOLDER, MissingWorkflowRight
-from bot.vocabulary import RepoId
 
 _FLUSH = b"0000"
 

@@ -12,12 +12,12 @@ from pathlib import Path
 
 from immutables import Map
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.tree import Entry, Mode, Tree, extract_files
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.runner.git.program import NULL_DEVICE, find_git_program
 from bot.system.files import replace_file
-from bot.vocabulary import RepoId
 
 OLDEST_GIT = (2, 38)
 """The first that merges without a work tree."""

@@ -3,12 +3,12 @@
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.runs.person import closed_by
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import NEVER_STARTED
 from bot.lab.sandbox.model.commits import tip
-from bot.vocabulary import RepoId
 
 UNTIDY = "UNTIDY"
 """The linter fails while a file has this word."""

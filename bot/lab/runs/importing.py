@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import Lab
 from bot.lab.runs.plan import blockers_of
 from bot.lab.runs.submodules import read_fresh_clone, read_pins
 from bot.lab.sandbox.model.commits import tip
-from bot.vocabulary import RepoId
 
 _RUN_TESTS = "import glob, runpy; [runpy.run_path(file) for file in glob.glob('test_*.py')]"
 TEST_COMMAND = (sys.executable, "-B", "-E", "-S", "-c", _RUN_TESTS)

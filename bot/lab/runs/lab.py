@@ -23,8 +23,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 from bot.config.document import parse_document
-from bot.errors import Outage
 from bot.lab.audit.teamwork import issue_named, ref_named
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.run import DemoRun, Variant, demo_run
@@ -43,7 +44,6 @@ from bot.runner.git.program import check_git_version
 from bot.system.child_process import ChildProcess
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 
 OWNER, USER, REVIEWER = "shop", "marie", "paul"
 """Runners have the token of the user. The scripted person is the reviewer."""

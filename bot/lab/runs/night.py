@@ -8,7 +8,8 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from bot.features.runs.limits import DEFAULT_LIMITS, list_running_bookings
+from bot.basics.vocabulary import HOUR, Instant
+from bot.features.agents.runs.limits import DEFAULT_LIMITS, list_running_bookings
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
 from bot.lab.runs.ci import UNTIDY, ScriptedCi
@@ -19,7 +20,6 @@ from bot.lab.sandbox.model.records import Issue
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.model import State
-from bot.vocabulary import HOUR, Instant
 
 SCRIPTED = "The agents and CI are scripted, GitHub is simulated, and waits are skipped. ecos and `ecos run` are real."
 MINUTE = 60_000

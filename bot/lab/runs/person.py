@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import IssueId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.code import named_to_close
 from bot.lab.sandbox.model.merging import conflicts, missing_on
@@ -10,7 +11,6 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.shell import Sandbox
-from bot.vocabulary import IssueId
 
 
 def name_of(store: Store, at: IssueId) -> str:

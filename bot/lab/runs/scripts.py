@@ -7,8 +7,8 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
+from bot.basics.vocabulary import Instant
 from bot.lab.runs import agent, check
-from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,5 +1,6 @@
 """Adds a submodule to a repository of the lab, and reads commits with their submodules."""
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox.changes.change import By
 from bot.lab.sandbox.changes.code import write_files
@@ -7,7 +8,6 @@ from bot.lab.sandbox.model.commits import Files, tip
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.model.tree import Entry, Mode
 from bot.toolchains.submodules import list_submodules
-from bot.vocabulary import RepoId
 
 SETUP_COMMAND = ("git", "submodule", "update", "--init")
 _MANIFEST = ".gitmodules"

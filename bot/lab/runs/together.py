@@ -4,6 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from math import inf
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.ci import ScriptedCi
 from bot.lab.runs.importing import TEST_COMMAND, run_tests, write_code
@@ -18,7 +19,6 @@ from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.repairs import list_flaw_names
-from bot.vocabulary import RepoId
 
 SCRIPTED = (
     "The agents, CI and marie are scripted, GitHub is simulated, and waits for checks are skipped.\n"

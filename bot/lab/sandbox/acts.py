@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import get_args
 
+from bot.basics.vocabulary import CommentId, IssueRef, Permission, RepoName, Visibility
 from bot.lab.sandbox.model.records import StateReason
-from bot.vocabulary import CommentId, IssueRef, Permission, RepoName, Visibility
 
 # Acts on commits and files.
 

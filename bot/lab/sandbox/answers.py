@@ -5,11 +5,11 @@ from collections.abc import Mapping
 from email.utils import formatdate
 from functools import lru_cache
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.call import Outcome
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import encode
 from bot.lab.sandbox.wire import Request, Response
-from bot.vocabulary import Instant
 
 API_VERSION = "2022-11-28"
 

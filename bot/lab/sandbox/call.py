@@ -3,15 +3,15 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from bot.errors import BrokenInvariant
-from bot.frozen import dataclass
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DeliveryId, Instant, IssueId, Permission
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.model.records import Installation, Issue, Repository
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import DeliveryId, Instant, IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)

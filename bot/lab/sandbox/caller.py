@@ -7,11 +7,11 @@ from typing import Any
 
 import jwt
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, UserId
 from bot.lab.sandbox.model.records import App, Token
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import Instant, UserId
 
 LONGEST_JWT_S = 600
 """GitHub accepts an App's JWT for at most ten minutes."""

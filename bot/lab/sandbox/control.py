@@ -8,7 +8,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
 from typing import Any
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Duration, Instant, IssueRef, Permission, RepoName, Visibility
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.model.refusal import Refusal
@@ -16,7 +17,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json, encode
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Duration, Instant, IssueRef, Permission, RepoName, Visibility
 
 
 def plan_from(data: Mapping[str, Any]) -> faults.FaultPlan:

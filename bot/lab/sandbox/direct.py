@@ -7,13 +7,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+from bot.basics.vocabulary import HOUR, InstallationId, Instant
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.lab.sandbox.log_storage import serve_log
 from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.shapes.json import decode, encode
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import HOUR, InstallationId, Instant
 
 JWT_LIFE = 400_000
 """Milliseconds for which a signed JWT is used again, since signing takes longer than the rest of a call."""

@@ -9,12 +9,12 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import DAY, Duration, Instant
 from bot.lab.sandbox.answers import http_date
 from bot.lab.sandbox.changes.sub_issues import UNABLE
 from bot.lab.sandbox.limits import SECONDARY
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
-from bot.vocabulary import DAY, Duration, Instant
 
 
 def chance(*parts: object) -> float:

@@ -1,6 +1,7 @@
 """Checks whether a call is allowed: who calls, what they can see, and which right is missing."""
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox.call import Call, Outcome, can_see, check_running, reaches
 from bot.lab.sandbox.caller import AsApp, AsInstallation, AsNobody, AsUser
 from bot.lab.sandbox.endpoints.comments import comment_at
@@ -8,7 +9,6 @@ from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.refusal import Refusal, RepositoryBlocked, not_found
 from bot.lab.sandbox.permits import OWN, allow
 from bot.lab.sandbox.routes import Need, Route
-from bot.vocabulary import RepoName
 
 _STRENGTH = {"read": 1, "write": 2, "admin": 3}
 

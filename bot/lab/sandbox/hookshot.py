@@ -6,13 +6,13 @@ https://docs.github.com/webhooks/webhook-events-and-payloads
 import hashlib
 import hmac
 
+from bot.basics.vocabulary import DeliveryId, Instant, UserId
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.model.records import Delivery
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json, encode
 from bot.lab.sandbox.shapes.user import node_id, organization, simple_user
 from bot.lab.sandbox.wire import Webhook
-from bot.vocabulary import DeliveryId, Instant, UserId
 
 HOOK_ID = 7_000_001
 

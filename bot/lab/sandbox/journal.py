@@ -5,10 +5,10 @@ It is for the auditor. The world only writes it, and the pages for people show i
 
 from dataclasses import asdict
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DeliveryId, Instant
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.shapes.json import Json
-from bot.vocabulary import DeliveryId, Instant
 
 
 @dataclass(frozen=True, slots=True)

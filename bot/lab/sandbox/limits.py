@@ -5,10 +5,10 @@ https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 
 from collections.abc import Mapping
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Duration, Instant
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
-from bot.vocabulary import Duration, Instant
 
 SECONDARY = "You have exceeded a secondary rate limit. Please wait before you try again."
 

@@ -2,9 +2,9 @@
 
 import hashlib
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.wire import Request, Response
-from bot.vocabulary import Instant
 
 PATH = "/_logs"
 LIFETIME = 60_000

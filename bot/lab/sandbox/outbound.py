@@ -2,7 +2,8 @@
 
 from dataclasses import dataclass, field
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DeliveryId, Duration, Instant
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.faults import FaultPlan, delays, within
 from bot.lab.sandbox.hookshot import body_of, guid, webhook
@@ -10,7 +11,6 @@ from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import App, Attempt, Delivery
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.wire import Webhook
-from bot.vocabulary import DeliveryId, Duration, Instant
 
 ALWAYS = ("installation", "installation_repositories", "installation_target", "ping")
 """Events that every App gets without subscribing to them."""

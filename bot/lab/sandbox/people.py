@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
+from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemKind, Permission, RepoId, RepoName, UserId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes import (
     assignees,
@@ -27,7 +28,6 @@ from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
-from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemKind, Permission, RepoId, RepoName, UserId
 
 
 def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: Instant) -> Change:

@@ -1,11 +1,11 @@
 """Which role GitHub requires for each act, and whether a person has it."""
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.refusal import Refusal, RepositoryBlocked, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import Permission
 
 _NEEDED: dict[type[acts.Act], Permission] = {
     acts.OpenIssue: Permission.READ,

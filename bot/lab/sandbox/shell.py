@@ -27,6 +27,7 @@ from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
+from bot.basics.vocabulary import Instant
 from bot.config.research import STAND_INS_PATH
 from bot.lab.sandbox import control, log_storage
 from bot.lab.sandbox.journal import as_json
@@ -37,7 +38,6 @@ from bot.lab.sandbox.web.pages import HERE
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
 from bot.system.tasks import cancel_and_wait, wait_for
-from bot.vocabulary import Instant
 
 _EXTENSION = "sandbox.connection"
 

@@ -5,13 +5,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, Permission, RepoId, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.story import LAST, StoryAct
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, Permission, RepoId, RepoName, Visibility
 
 _REFERENCE = re.compile(r"(?:(?P<owner>[^/#\s]+)/)?(?P<name>[^/#\s]+)#(?P<number>[0-9]+)")
 

@@ -1,6 +1,6 @@
 """The pages that a demo suggests to its visitors."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 
 @dataclass(frozen=True, slots=True)

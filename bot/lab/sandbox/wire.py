@@ -6,8 +6,8 @@ No types of a web framework may be used here: ``shell.py`` converts them.
 from collections.abc import Mapping
 from typing import Literal, Protocol
 
-from bot.frozen import dataclass, field
-from bot.vocabulary import DeliveryId, Instant
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import DeliveryId, Instant
 
 AbsenceKind = Literal["timeout-before", "timeout-after", "broken-late"]
 """Not done, no answer; done, no answer; connection broken, done later."""

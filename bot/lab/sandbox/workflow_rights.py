@@ -1,6 +1,6 @@
 """Who may add or change a workflow file, and GitHub's words for those who may not."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.model.commits import changes
 from bot.lab.sandbox.model.records import Branch

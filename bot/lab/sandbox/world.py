@@ -5,7 +5,8 @@ It never waits, reads no clock and sends nothing: its caller does.
 
 from typing import Any
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.lab.sandbox import faults, limits
 from bot.lab.sandbox.acts import Act, EndWorkflow
 from bot.lab.sandbox.answers import http_date, refused, respond
@@ -28,7 +29,6 @@ from bot.lab.sandbox.routes import Route, route_of
 from bot.lab.sandbox.shapes.json import decode
 from bot.lab.sandbox.tour import Tour
 from bot.lab.sandbox.wire import Answer, Answered, NoAnswer, Observer, Request, Response, Webhook
-from bot.vocabulary import Duration, Instant, RepoId
 
 
 class World:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Protocol
 
+from bot.basics.vocabulary import Index, Term
 from bot.cluster.frame import decode_proposal
 from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
@@ -24,7 +25,6 @@ from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
 from bot.record.entry import CommittedEntry
 from bot.record.payload import MembershipChanged
-from bot.vocabulary import Index, Term
 
 Names = frozenset[NodeId]
 NOBODY: Names = frozenset()

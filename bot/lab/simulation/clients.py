@@ -6,6 +6,7 @@ A proposal with an unknown outcome is never repeated: another attempt is another
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from bot.basics.vocabulary import Index
 from bot.cluster.raft.driver import CallResult
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
@@ -18,7 +19,6 @@ from bot.lab.simulation.world import World
 from bot.lab.simulation.zones import unexplained
 from bot.log.errors import NotCommitted
 from bot.record.entry import Proposal
-from bot.vocabulary import Index
 
 REGISTERS = 8
 _BATCH = 3

@@ -8,17 +8,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from struct import Struct
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.raft.entry import Entry, RaftSnapshot
 from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.ready import PersistRequest
-from bot.errors import BrokenInvariant
 from bot.lab.simulation.disk import Disk, Keeping, Kept
 from bot.lab.simulation.options import Compaction
 from bot.log.history import Change, LogSlot
 from bot.record.entry import Proposal
-from bot.vocabulary import Index, Instant, Term
 
 _HEAD = Struct(">QQQII")
 

@@ -5,15 +5,15 @@ A change is there as a whole or not at all, and never without those before it.
 
 from enum import StrEnum
 
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import RaftSnapshot
-from bot.frozen import dataclass, replace
 from bot.log.errors import NotCommitted, OutcomeUnknown
 from bot.log.history import Change, LogSlot, Vote
 from bot.log.memory import MemoryHistory
 from bot.record import codec
 from bot.record.entry import CommittedEntry
 from bot.record.payload import Received
-from bot.vocabulary import Index, Term
 
 
 class Failure(StrEnum):

@@ -12,8 +12,8 @@ from contextvars import Context
 from inspect import CORO_CREATED, getcoroutinestate
 from typing import Any, Protocol, TypeVar, TypeVarTuple
 
-from bot.errors import UserMistake
-from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.basics.errors import UserMistake
+from bot.features.plans.drafts.writers.draft_writer import NoDraft
 
 Result = TypeVar("Result")
 Arguments = TypeVarTuple("Arguments")

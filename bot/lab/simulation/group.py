@@ -2,10 +2,10 @@
 
 from functools import partial
 
+from bot.basics.errors import Misconfigured
 from bot.cluster.raft.journal import to_replica_id
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import RaftMessage
-from bot.errors import Misconfigured
 from bot.lab.simulation.host import HEARD, Host, Hosts
 from bot.lab.simulation.process import Process
 from bot.lab.simulation.world import World

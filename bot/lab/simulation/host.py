@@ -5,13 +5,13 @@ from collections.abc import Callable, Mapping
 from enum import StrEnum
 from typing import Generic, TypeVar
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.disk import Disk
 from bot.lab.simulation.options import MILLI, Options
 from bot.lab.simulation.timeline import BEGIN, Micros
 from bot.lab.simulation.world import World
-from bot.vocabulary import Index, Instant, Term
 
 _LONGEST_JUMP = 300_000
 

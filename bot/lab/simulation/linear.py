@@ -13,10 +13,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from operator import attrgetter
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Barrier, History, Slot, Unplaced
-from bot.vocabulary import Index
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,9 @@ It destroys a disk only if every configuration that may be in force keeps its ma
 
 from collections.abc import Callable
 
+from bot.basics.errors import UserMistake
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, Configuration, JointTransition, MembershipChange
-from bot.errors import UserMistake
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group, Replica
 from bot.lab.simulation.process import Process

@@ -6,6 +6,8 @@ It may end at any moment. It must not do more for the driver than production doe
 from collections.abc import Iterable, Sequence
 from functools import partial
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.raft.driver import CallTicket, FinishedTurn, RaftDriver, Turn
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Opening
@@ -20,14 +22,12 @@ from bot.consensus.raft.messages import (
 )
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import PersistRequest
-from bot.errors import Outage
 from bot.lab.simulation.compaction import Compacting
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.host import Host, Point, Program
 from bot.lab.simulation.witness import Answered, Registers, slot_of
 from bot.lab.simulation.world import World
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Index, Instant, Term
 
 
 class Process(Program):

@@ -3,6 +3,7 @@
 from bisect import bisect_right
 from collections.abc import Iterable
 
+from bot.basics.vocabulary import Index
 from bot.cluster.raft.journal import parse_membership_change, slot_to_entry
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
@@ -11,7 +12,6 @@ from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
 from bot.record.payload import MembershipChanged
-from bot.vocabulary import Index
 
 _ALL = 2**62
 

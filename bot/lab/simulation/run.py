@@ -4,6 +4,7 @@ import traceback
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation import linear
 from bot.lab.simulation.checks import Checks, Electorate, Violated
@@ -20,7 +21,6 @@ from bot.lab.simulation.timeline import SECOND, Micros, Timeline
 from bot.lab.simulation.verdict import RunResult, Violation
 from bot.lab.simulation.witness import Witness
 from bot.lab.simulation.world import Trace, World
-from bot.vocabulary import Index
 
 _TIMEOUTS = 40
 """Until there is a leader, failed elections included."""

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from heapq import heappop, heappush
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 Micros = int
 """Millionths of a second of virtual time."""

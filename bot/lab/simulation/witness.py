@@ -3,13 +3,13 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from bot.basics.vocabulary import Index, Term
 from bot.cluster.raft.driver import CallResult
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, Call, History, Slot
 from bot.log.history import LogSlot as Written
 from bot.record.entry import CommittedEntry
-from bot.vocabulary import Index, Term
 
 KIND = "proposal"
 """The kind of entries that the simulation itself proposes; the key names the proposal."""

@@ -4,12 +4,12 @@ from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Instant
 from bot.config.folder import get_bus_path
-from bot.errors import Misconfigured, Outage
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.system.clock import wall_clock
-from bot.vocabulary import Instant
 
 
 async def open_bus(redis_url: str | None, folder: Path, now: Callable[[], Instant] = wall_clock) -> Bus:

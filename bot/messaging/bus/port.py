@@ -7,8 +7,8 @@ raises Outage if the bus does not work at present, and may be called again later
 from collections.abc import Sequence
 from typing import Protocol
 
-from bot.frozen import dataclass
-from bot.vocabulary import DAY, Duration
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DAY, Duration
 
 MAX_MESSAGE_BYTES = 64 * 1024
 """The largest body of a message. It is the size that CloudEvents asks all intermediaries to pass on."""

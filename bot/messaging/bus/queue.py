@@ -14,12 +14,12 @@ from typing import TypeVar
 
 import structlog
 
-from bot.backoff import compute_backoff
-from bot.errors import BrokenInvariant, Outage
-from bot.frozen import dataclass
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import BrokenInvariant, Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant
 from bot.messaging.bus.port import Bus
 from bot.record import codec
-from bot.vocabulary import Duration, Instant
 
 MAX_JOBS = 1_000
 MAX_REASON_CHARACTERS = 300

@@ -15,11 +15,11 @@ from math import ceil
 from time import monotonic
 from typing import Any
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES, MESSAGE_RETENTION_MS, BusMessage, Delivery
 from bot.messaging.bus.redis_nodes import RedisConnectionPool
 from bot.state.pending import MAX_CLOCK_SKEW
 from bot.system.clock import wall_clock
-from bot.vocabulary import Duration, Instant
 
 CONSUMER_NAME = "ecos"
 

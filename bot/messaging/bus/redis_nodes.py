@@ -20,7 +20,7 @@ from redis.asyncio.connection import parse_url
 from redis.crc import REDIS_CLUSTER_HASH_SLOTS, key_slot
 from redis.exceptions import ClusterError, InvalidResponse, MovedError, RedisError, ResponseError
 
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
 
 DEFAULT_TIMEOUT_SECONDS = 5.0
 """The time allowed to connect and get an answer, unless the URL sets ``socket_timeout``."""

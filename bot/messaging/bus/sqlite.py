@@ -8,12 +8,12 @@ from time import monotonic
 
 import apsw
 
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Duration, Instant
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MESSAGE_RETENTION_MS, BusMessage, Delivery
 from bot.messaging.database import LazyDatabase
 from bot.system.clock import wall_clock
 from bot.system.notifier import Notifier
-from bot.vocabulary import Duration, Instant
 
 POLL_INTERVAL_SECONDS = 0.004
 """The time between two checks for messages that another process published. All waiting readers share one check."""

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable, Mapping
 
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, ItemKind, ItemState, RepoId
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
-from bot.frozen import dataclass
 from bot.state.events import EVENT_SOURCES, Scalar
-from bot.vocabulary import Instant, ItemKind, ItemState, RepoId
 
 EVENT_TYPE_PREFIX = "ecos."
 

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from functools import cached_property
 from time import monotonic
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant
 from bot.log.history import START_INDEX, HistoryReader
 from bot.messaging.events.record import build_records
 from bot.messaging.events.store import EventStore
@@ -18,7 +19,6 @@ from bot.state.events import EVENT_SOURCES, StateTransition, build_transition, i
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.system.notifier import Notifier
-from bot.vocabulary import Instant
 
 MAX_BUFFERED_ENTRIES = 2_000
 """How many entries the feed may be behind before it has to read and fold them itself."""

@@ -9,13 +9,13 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import Any
 
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
-from bot.frozen import dataclass
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, FeedEvent
 from bot.record import codec
 from bot.record.plain import from_plain
-from bot.vocabulary import Instant
 
 _EPOCH = datetime.fromtimestamp(0, UTC)
 _MILLISECOND = timedelta(milliseconds=1)

@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.errors import Outage, UserMistake
+from bot.basics.errors import Outage, UserMistake
 from bot.log.port import Log
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.event import FeedEvent

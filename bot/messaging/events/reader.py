@@ -5,8 +5,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from sys import maxsize
 
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Index, RepoId
 from bot.config.values import quote_for_error
-from bot.errors import UserMistake
 from bot.log.history import START_INDEX
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.event import FeedEvent
@@ -14,7 +15,6 @@ from bot.messaging.events.feed import EventFeed
 from bot.messaging.events.record import EVENT_ID_LENGTH, EventPosition, EventRecord
 from bot.record.clients import ApiTokenGrant
 from bot.state.events import Change
-from bot.vocabulary import Index, RepoId
 
 CURSOR_BEGINNING = "0"
 CURSOR_NOW = "now"

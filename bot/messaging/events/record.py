@@ -4,12 +4,12 @@ import hmac
 from collections.abc import Callable, Iterator
 from itertools import count
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.messaging.events.event import EventItem, FeedEvent
 from bot.record import codec
 from bot.state.events import Change, StateTransition, get_item_state
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, IssueId, RepoId
 
 EventPosition = tuple[Index, int]
 """The place of an event in the feed: the index of its log entry, and its number among that entry's events."""

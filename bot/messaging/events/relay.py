@@ -8,8 +8,8 @@ from time import monotonic
 
 import structlog
 
+from bot.basics.errors import Outage
 from bot.config.messaging import EVENTS_TOPIC
-from bot.errors import Outage
 from bot.messaging.bus.port import Bus, BusMessage
 from bot.messaging.events.formats import CLOUD_EVENTS
 from bot.messaging.events.reader import CURSOR_BEGINNING, EventReader, UnknownCursor

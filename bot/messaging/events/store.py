@@ -8,14 +8,14 @@ from pathlib import Path
 
 import apsw
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Index, RepoId
 from bot.log.history import START_INDEX, HistoryReader
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
 from bot.messaging.database import LazyDatabase
 from bot.messaging.events.record import EventPosition, EventRecord
 from bot.record import codec
 from bot.record.plain import to_plain_json
-from bot.vocabulary import Index, RepoId
 
 RECORD_FORMAT_VERSION = 1
 """The version of the stored records. Increase it when old records can no longer be read.

@@ -6,9 +6,9 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot import __version__
+from bot.basics.errors import EcosError, Outage, UserMistake
+from bot.basics.frozen import dataclass
 from bot.config.values import quote_for_error
-from bot.errors import EcosError, Outage, UserMistake
-from bot.frozen import dataclass
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
 from bot.messaging.jobs.dispatcher import JobDispatcher

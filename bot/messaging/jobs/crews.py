@@ -6,13 +6,13 @@ from dataclasses import replace
 from itertools import count
 from typing import Any
 
+from bot.basics.errors import Misconfigured
+from bot.basics.frozen import dataclass
 from bot.crews import step_order, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
-from bot.errors import Misconfigured
-from bot.frozen import dataclass
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import JobPerformer, ProgressCallback

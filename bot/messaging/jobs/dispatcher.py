@@ -11,14 +11,14 @@ from typing import Any, Protocol
 
 import structlog
 
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, ReplicaId
 from bot.messaging.bus.queue import MAX_JOBS, JobQueue, JobState, QueuedJob
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
 from bot.messaging.jobs.worker import JobAssignment, JobStage, Report, ReportReply
 from bot.messaging.jobs.worker_choice import WorkerInfo, is_best_worker
 from bot.system.notifier import Notifier
-from bot.vocabulary import Duration, ReplicaId
 
 POLL_INTERVAL_SECONDS = 0.5
 """The time between two checks for a retry delay or a lease that has ended."""

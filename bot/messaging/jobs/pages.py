@@ -13,6 +13,7 @@ from typing import Any
 
 import structlog
 
+from bot.basics.vocabulary import HOUR, InstallationId, Instant, RepoName
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.messaging.bus.queue import QueuedJob
 from bot.messaging.jobs.dispatcher import JobDispatcher
@@ -21,7 +22,6 @@ from bot.messaging.jsonrpc import MAX_BODY_BYTES
 from bot.record import codec
 from bot.record.plain import from_plain
 from bot.system.tasks import wait_for
-from bot.vocabulary import HOUR, InstallationId, Instant, RepoName
 
 WORKER_TIMEOUT_SECONDS = 45.0
 """How long to wait for a worker. The wait is limited since all imports of the installation wait, too."""

@@ -7,10 +7,10 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Any, Protocol, cast
 
-from bot.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.frozen import dataclass
+from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration
 from bot.system.notifier import Notifier
-from bot.vocabulary import Duration
 
 JOBS_PER_QUEUE = 2
 """The number of jobs of one queue that a process runs at the same time."""

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import ReplicaId
 from bot.messaging.bus.queue import JobState, QueuedJob
-from bot.vocabulary import ReplicaId
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,13 +12,13 @@ from collections.abc import Callable, Iterator
 from heapq import heappop, heappush
 from operator import itemgetter
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 from bot.orchestrator.act.write_kind import WritePriority
 from bot.orchestrator.act.write_table import get_write_kind, index_write_kinds
 from bot.record.action import ActionId, ActionKind, DesiredStateAction, get_action_kind
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 
 IsHeld = Callable[[RepoId], bool]
 GroupKey = tuple[InstallationId | None, ActionKind]

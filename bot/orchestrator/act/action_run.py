@@ -6,7 +6,8 @@ attempt find what it may have left on GitHub.
 
 from collections.abc import Callable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.github.pacer import creates_content
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.retry_timing import compute_earliest_retry_time
@@ -16,7 +17,6 @@ from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.payload import Attempting
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import Instant
 
 REDIRECT_STATUSES = (301, 302, 307, 308)
 """The redirects with which GitHub answers a write under a repository's former name. For reads they are followed."""

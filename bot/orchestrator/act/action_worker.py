@@ -10,7 +10,8 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeGuard, assert_never
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant, RepoId, Term, UserId
 from bot.github.reader import BLOCKED_MESSAGE
 from bot.github.writes.task import FinalCheckResult, GivenUp, WritePerformed, WritePostponed, WriteTask
 from bot.log.errors import Stopped
@@ -46,7 +47,6 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.reachability import is_action_out_of_reach
 from bot.state.visibility import find_replies_naming_hidden_repos
-from bot.vocabulary import Instant, RepoId, Term, UserId
 
 ActionOutcome = WritePerformed | WritePostponed | GivenUp | FinalCheckResult
 HELD_ANSWER_PAUSE_MS = 1_000

@@ -7,13 +7,13 @@ webhook, sweep or restart alone leads to a retry.
 
 from hashlib import sha256
 
+from bot.basics.vocabulary import IssueId
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.action import DesiredStateAction
 from bot.record.payload import PermanentWriteRefusal
 from bot.state.fold import refusals
 from bot.state.model import State
-from bot.vocabulary import IssueId
 
 _POSSIBLY_TEMPORARY_STATUSES = (403, 404, 410)
 """The statuses of refusals that may be temporary, as for a locked conversation. Any event of the item allows

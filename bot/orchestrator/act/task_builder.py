@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from operator import is_
 
+from bot.basics.vocabulary import HOUR, Instant, UserId
 from bot.github.limits import MINUTE
 from bot.github.writes.task import EarlierAttempts, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WritePriority
@@ -20,7 +21,6 @@ from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.state.pending import PendingAction, is_beyond_clock_skew
-from bot.vocabulary import HOUR, Instant, UserId
 from bot.work.changes import get_state_parts_affecting_all_items
 
 UPGRADE_POLL_INTERVAL_MS = 1_000

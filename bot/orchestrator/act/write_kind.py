@@ -4,14 +4,14 @@ from collections.abc import Awaitable, Callable, Sequence
 from enum import IntEnum, StrEnum
 from typing import Any, Generic, TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action, Aspect, RefreshItemAspect
 from bot.state.model import State
-from bot.vocabulary import Instant
 
 
 class WritePriority(IntEnum):

@@ -6,6 +6,7 @@ A test fails if a class of action or an aspect has none.
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.registry import Registry, cache_until_registries_change
 from bot.github.writes.clean_up import clean_up_transferred_issue, settle_clean_up
 from bot.github.writes.reaction import add_reaction, remove_reaction
 from bot.github.writes.reply import post_reply, settle_reply, withdraw_reply
@@ -29,7 +30,6 @@ from bot.record.action import (
     get_action_kind,
 )
 from bot.record.comment import describe_comment
-from bot.registry import Registry, cache_until_registries_change
 from bot.state.maintained_aspects import find_maintained_comment
 
 

@@ -7,10 +7,10 @@ from collections import deque
 from collections.abc import Callable
 from itertools import count
 
+from bot.basics.vocabulary import InstallationId
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 from bot.record.inbound import Inbound, InstallationChanged
-from bot.vocabulary import InstallationId
 
 
 class CauseQueue:

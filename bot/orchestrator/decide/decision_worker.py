@@ -9,9 +9,10 @@ from collections import deque
 from collections.abc import Callable, Hashable
 from typing import Protocol, TypeGuard
 
-from bot.backoff import compute_backoff
-from bot.errors import Outage
-from bot.frozen import dataclass, field
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Duration, InstallationId, Instant, RepoId
 from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.log.errors import Disputed
@@ -37,7 +38,6 @@ from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import MAX_CLOCK_SKEW, WaitingCause
 from bot.state.slice import build_slice, list_key_versions
-from bot.vocabulary import Duration, InstallationId, Instant, RepoId
 
 RESPONSE_CACHE_TTL = Duration(60_000)
 

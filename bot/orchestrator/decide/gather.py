@@ -6,9 +6,10 @@ names.
 
 from collections.abc import Callable
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, RepoId, UserId
 from bot.commands.command import Doctor
-from bot.errors import Outage
-from bot.frozen import dataclass, field
 from bot.github import reader
 from bot.github.app_permissions import build_installation_grant_call, read_missing_grants
 from bot.github.native_relations import has_native_relation
@@ -34,7 +35,6 @@ from bot.record.observed import (
 from bot.record.text import Text
 from bot.state.imports import is_scan_installation, is_token_installation
 from bot.state.model import State
-from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, RepoId, UserId
 
 
 @dataclass(frozen=True, slots=True)

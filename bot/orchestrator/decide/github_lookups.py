@@ -6,9 +6,23 @@ the state that is read.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import (
+    FOREVER,
+    CommentId,
+    InstallationId,
+    Instant,
+    IssueId,
+    IssueRef,
+    ItemState,
+    Permission,
+    RepoId,
+    RepoName,
+    TextId,
+    Visibility,
+)
 from bot.commands.command import Command, CommandMistake, list_command_mentions
 from bot.commands.parser import parse_terminal_command
-from bot.frozen import dataclass, replace
 from bot.github import reader
 from bot.github.comment import build_comment_call, read_comment_body
 from bot.github.objects import FetchedItem
@@ -50,20 +64,6 @@ from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS_READ_KEYS
 from bot.state.visibility import may_name_repository
 from bot.text.mentions import ItemMention
-from bot.vocabulary import (
-    FOREVER,
-    CommentId,
-    InstallationId,
-    Instant,
-    IssueId,
-    IssueRef,
-    ItemState,
-    Permission,
-    RepoId,
-    RepoName,
-    TextId,
-    Visibility,
-)
 
 MAX_TARGETS = 500
 """The maximum number of distinct items that are looked up for one text. The rest are ignored.

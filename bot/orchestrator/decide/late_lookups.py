@@ -8,8 +8,9 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TypeVar
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, IssueRef, ItemState, Permission
 from bot.commands.command import Command
-from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json
 from bot.github.comment import build_comment_call, read_comment_body
@@ -40,7 +41,6 @@ from bot.record.observed import (
 )
 from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, IssueRef, ItemState, Permission
 
 T = TypeVar("T")
 _HINDRANCE_BY_EVENT = {"reopened": LateCommandSkipReason.REOPENED, "renamed": LateCommandSkipReason.EDITED}

@@ -4,13 +4,13 @@ is unknown.
 This module is pure: it only says what to ask, and what the answer means.
 """
 
+from bot.basics.vocabulary import Instant, IssueRef
 from bot.github.native_relations import build_related_items_call
 from bot.github.port import Call
 from bot.record.inbound import Inbound, RelationChanged
 from bot.state.model import State
 from bot.state.native_relations import NO_NATIVE_RELATION
 from bot.state.views import get_issue_ref
-from bot.vocabulary import Instant, IssueRef
 
 
 def get_change_time(changed: RelationChanged) -> Instant:

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index
 from bot.orchestrator.inputs.situation import build_situation_if_current, build_text_request
 from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
@@ -20,7 +21,6 @@ from bot.record.text import TextLookup
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import build_slice
-from bot.vocabulary import Index
 
 
 class ReplayOutcome(StrEnum):

@@ -2,7 +2,8 @@
 
 from collections.abc import Awaitable, Callable
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github import reader
 from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.admission import get_repository_selection
@@ -13,7 +14,6 @@ from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
 from bot.state.imports import is_token_installation
 from bot.state.model import Repository, State
-from bot.vocabulary import InstallationId, RepoName
 
 
 async def raise_if_repository_returned(asking: GatherSources, inbound: Inbound, state: State) -> None:

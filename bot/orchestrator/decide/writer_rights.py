@@ -5,14 +5,14 @@ Each permission is fetched once, or taken from the list of collaborators.
 
 from collections.abc import Awaitable, Callable
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Permission, UserId, Visibility
 from bot.github import reader
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_collaborators_call, read_collaborators
 from bot.record.snapshots import Actor
 from bot.state.imports import is_scan_installation
 from bot.state.model import Repository
-from bot.vocabulary import Permission, UserId, Visibility
 
 
 @dataclass(slots=True)

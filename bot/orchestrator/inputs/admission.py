@@ -6,6 +6,7 @@ If the policy selects repositories, only webhooks from those are handled.
 
 from collections.abc import Iterable
 
+from bot.basics.vocabulary import DeliveryId, InstallationId
 from bot.github.reader import FetchedInstallation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
@@ -13,7 +14,6 @@ from bot.record.inbound import Actor, Inbound, InstallationChanged, RepositoryCh
 from bot.record.policy import Policy, RepositoryCandidate, RepositorySelection, is_selected
 from bot.state.imports import is_token_installation
 from bot.state.model import State
-from bot.vocabulary import DeliveryId, InstallationId
 
 SURVEY_DELIVERY = DeliveryId("survey")
 """The placeholder delivery id of the inbounds that a survey makes."""

@@ -5,12 +5,12 @@ comment shows what it would do. Refreshes are still decided in such a repository
 All functions are pure.
 """
 
-from bot.registry import Registry
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import Index, InstallationId, IssueId, RepoId
 from bot.state import repo_settings
 from bot.state.feature_tables.adoption import ADOPTION_STOPS, find_adoption_stop
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, InstallationId, IssueId, RepoId
 
 ADOPTION_TABLES = Registry[FeatureTable[InstallationId, Index]]()
 """The features' tables that say in which installations ecos is adopted, and since which log entry."""

@@ -6,7 +6,8 @@ action runs.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import ReaderVisibility, build_reader_visibility, get_link_repos
 from bot.record.action import Action
@@ -22,7 +23,6 @@ from bot.state import table
 from bot.state.feature_tables import silence
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.model import State
-from bot.vocabulary import IssueId, Relation, RepoId
 
 RequiredRepos = frozenset[RepoId]
 """The repositories that a reader must know of to see something."""

@@ -3,10 +3,11 @@
 from collections.abc import Callable, Iterable, Iterator
 from typing import Generic, TypeVar
 
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command
-from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
@@ -21,7 +22,6 @@ from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.model import State
 from bot.state.visibility import may_name_repository, may_readers_know
 from bot.text.mentions import ItemMention
-from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 OPERATOR = UserId(0)
 """The user id of the person at the terminal of ecos's own machine, who has every right and no GitHub account."""

@@ -6,13 +6,13 @@ All functions are pure.
 from collections.abc import Collection, Iterator
 from hashlib import sha256
 
+from bot.basics.vocabulary import CommentId, IssueId
 from bot.github.writes.task import WritePerformed, WriteTask
 from bot.orchestrator.inputs.situation import TextUpdate
 from bot.record.action import Action, React, Reaction, Reply, Unreact
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
 from bot.state.model import State
-from bot.vocabulary import CommentId, IssueId
 
 
 def compute_command_digest(origin: Origin, key: str) -> str:

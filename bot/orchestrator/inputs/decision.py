@@ -1,6 +1,6 @@
 """Defines the result of a rule: the facts that it found, and the actions to take. A rule never acts itself."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.record.action import Action
 from bot.record.fact import Fact
 

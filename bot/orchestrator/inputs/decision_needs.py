@@ -3,9 +3,11 @@
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Protocol
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import InstallationId, Instant, IssueId, RepoName, UserId
 from bot.commands.command import Command
-from bot.errors import Outage
-from bot.frozen import dataclass
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
@@ -14,9 +16,7 @@ from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, Inbound, ItemSnapshot
 from bot.record.observed import AppIdentitySeen
 from bot.record.text import Text
-from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, IssueId, RepoName, UserId
 
 
 class GatherSources(Protocol):

@@ -9,14 +9,14 @@ reverted to the older text in an edit whose webhook is late.
 from collections.abc import Iterator, Mapping
 from operator import attrgetter
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, TextId, UserId
 from bot.record.action import Restore
 from bot.record.fact import ItemBodyTextSeen
 from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten
 from bot.state.maintained_aspects import maintains_part_of_body
 from bot.state.model import State
 from bot.text.markdown.blocks import normalize_newlines
-from bot.vocabulary import Instant, TextId, UserId
 
 TextContents = Mapping[TextId, str]
 

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, UserId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.record.fact import Fact, PlanEntriesParsed, PlanEntry, PlanOrdering, PlanOrderingSide
@@ -12,7 +13,6 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
 from bot.text.entries import OrderNode, OutlineEntry, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
 from bot.text.mentions import ItemMention
-from bot.vocabulary import IssueId, UserId
 
 
 def record_plan_entries(update: TextUpdate, where: RepositorySnapshot, situation: Situation) -> Iterator[Fact]:

@@ -7,7 +7,8 @@ itself are skipped.
 
 from typing import assert_never
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, TextId, UserId
 from bot.orchestrator.inputs import page_parts
 from bot.record.fact import DELETED_TEXT_TIME
 from bot.record.import_pages import PageListed
@@ -49,7 +50,6 @@ from bot.state.feature_tables.approvals import list_bot_editors
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,11 +6,11 @@ webhooks of a transfer come in any order, so whichever is second passes the conf
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.record.fact import LinkEvidenceStated
 from bot.record.link import LinkMentionConfirmed, Origin
 from bot.state.fold.transfers import move_link
 from bot.state.model import State, Statement
-from bot.vocabulary import IssueId, Permission
 
 
 def transfer_link_confirmations(

@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from operator import is_
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppIdentitySeen
 from bot.record.policy import Alias, Policy
@@ -20,7 +21,6 @@ from bot.state.table import Table
 from bot.state.visibility import may_name_repository
 from bot.text.mentions import ItemMention
 from bot.text.relations import DirectedRelation, GrammarSettings, build_grammar_settings
-from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 
 def list_ecosystem_owners(state: State) -> frozenset[str]:

@@ -3,11 +3,11 @@
 All functions are pure.
 """
 
+from bot.basics.vocabulary import Index, IssueId
 from bot.record.import_pages import PageListed
 from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextRereadDue
 from bot.state import keys
 from bot.state.model import State
-from bot.vocabulary import Index, IssueId
 
 PagePart = ItemWritten | TextRereadDue | RelationChanged
 

@@ -5,7 +5,8 @@ All functions are pure.
 
 from collections.abc import Iterator, Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import ItemKind, TextId
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.import_pages import PageListed
@@ -19,7 +20,6 @@ from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.text.pull_names import find_issues_in_title
 from bot.text.relations import GrammarSettings
-from bot.vocabulary import ItemKind, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,11 +5,11 @@ A comment's words are in the side table. A terminal line is in the log itself, i
 
 from collections.abc import Sequence
 
+from bot.basics.vocabulary import TextId
 from bot.commands.command import CommandMistake
 from bot.record.message import MistakeNoted
 from bot.record.text import Span, TextLookup
 from bot.text.escape import MAX_QUOTE_CHARS
-from bot.vocabulary import TextId
 
 TERMINAL_LINE_ID = TextId("typed")
 """The text id that stands for the terminal line that is being answered. No real digest has this form."""

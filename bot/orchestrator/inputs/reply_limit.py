@@ -5,6 +5,7 @@ its command, such as a draft, has no reaction, so it waits until the limit allow
 notice says that the limit is reached. All functions are pure.
 """
 
+from bot.basics.vocabulary import Instant, IssueId
 from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
@@ -14,7 +15,6 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.fold.outbox import REPLY_BUDGET_WINDOW, list_recent_reply_times
 from bot.state.model import State
 from bot.state.pending import is_recent
-from bot.vocabulary import Instant, IssueId
 
 MAX_REPLIES_PER_HOUR = 20
 """The most replies that one thread gets within an hour."""

@@ -1,10 +1,10 @@
 """Tells whether ecos or a person must start failed CI again. Pure."""
 
+from bot.basics.vocabulary import IssueId
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.model import State
-from bot.vocabulary import IssueId
 
 
 def may_rerun_workflows(pull: IssueId, state: State) -> bool:

@@ -5,10 +5,11 @@ The leader builds it after gathering, and a replay builds it from the log.
 
 from collections.abc import Mapping
 
+from bot.basics.frozen import dataclass, field, replace
+from bot.basics.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 from bot.commands.added_lines import find_added_commands, find_reworded_remarks
 from bot.commands.command import CommandMistake
 from bot.commands.parser import ParsedLine
-from bot.frozen import dataclass, field, replace
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.inputs.incoming_text import (
     IncomingText,
@@ -31,7 +32,6 @@ from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.links import LinkStatement, UnresolvedDependency
 from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings
-from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import InstallationId, IssueId, Relation, RepoId
 from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories, get_ordering_item
 from bot.orchestrator.inputs.page_parts import split_page
@@ -19,7 +20,6 @@ from bot.record.inbound import (
 from bot.state import keys
 from bot.state.imports import is_scan_installation
 from bot.state.model import State
-from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
 
 MAX_DEPENDENTS_READ = 50
 """The maximum number of dependents of a changed item that a decision reads. It bounds the size of a decision."""

@@ -7,6 +7,7 @@ state: everything that the result depends on besides the words is in the :class:
 import re
 from collections.abc import Callable, Mapping
 
+from bot.basics.vocabulary import TextId
 from bot.commands.parser import parse_commands
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, ParsedText, ParsedTexts, TextRequest
 from bot.text.entries import PlanOutline
@@ -16,7 +17,6 @@ from bot.text.outline import may_list_work, read_outline
 from bot.text.relations import GrammarSettings
 from bot.text.sentences.lookalikes import may_contain_reference
 from bot.text.unknown_blockers import select_blocking_unresolved_dependencies
-from bot.vocabulary import TextId
 
 _DETAILS_BLOCK = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
 MAX_PLAIN_TEXT_CHARS = 1_000

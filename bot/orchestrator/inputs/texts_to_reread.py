@@ -7,6 +7,7 @@ still in the side table, and the log entry that brought it says who wrote it.
 import re
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId
 from bot.github.native_relations import build_related_items_call
 from bot.github.objects import NOBODY
 from bot.github.port import Call
@@ -19,7 +20,6 @@ from bot.record.payload import Received
 from bot.state.model import State
 from bot.state.repo_settings import list_all_aliases
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId
 
 ENTRIES_PER_SEARCH = 1_000
 """The number of log entries whose texts are searched at once."""

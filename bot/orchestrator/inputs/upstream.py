@@ -7,10 +7,10 @@ functions are pure.
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from bot.basics.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.state.imports import is_scan_installation
 from bot.state.model import State
-from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.work.status import build_work_for_readers
 
 MAX_FOLLOWED_ITEMS = 200

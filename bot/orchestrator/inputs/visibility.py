@@ -6,13 +6,13 @@ it, nor their timing. All functions are pure.
 
 from collections.abc import Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.link import Link
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)

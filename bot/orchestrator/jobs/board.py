@@ -8,15 +8,15 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from bot.backoff import compute_backoff
-from bot.frozen import dataclass, replace
+from bot.basics.backoff import compute_backoff
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Duration, Instant, IssueId, Term
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
 from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.draft import CrewFault
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.vocabulary import Duration, Instant, IssueId, Term
 
 CHECK_INTERVAL = Duration(5_000)
 MAX_SILENT_CHECKS = 12

@@ -3,11 +3,11 @@
 from collections.abc import Callable
 from enum import Enum, auto
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import RepositoryPattern
 from bot.state.feature_tables.attempts import LimitSettings
 from bot.state.model import State
-from bot.vocabulary import Duration, Instant, IssueId, RepoId, TextId
 
 
 class Readiness(Enum):

@@ -4,10 +4,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.record.draft import CrewFault
-from bot.vocabulary import RepoId
 
 Result = TypeVar("Result")
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
+from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs.job import CodeOrigin, Job, TestedCommands
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
@@ -9,7 +10,6 @@ from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.vocabulary import IssueId
 from bot.work.pulls import list_issues_worked_on
 
 

@@ -1,6 +1,7 @@
 """Keeps the dependencies of a person's pull request when a bot without rights edits or deletes their text."""
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import ItemKind, Relation
 from bot.orchestrator.inputs.incoming_text import is_description_edit_by_bot
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import DELETED_TEXT_TIME, LinkEvidenceStated
@@ -8,7 +9,6 @@ from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWrit
 from bot.record.link import StatedBlocker
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State, Statement
-from bot.vocabulary import ItemKind, Relation
 
 
 def keep_dependencies_on_bot_edit(

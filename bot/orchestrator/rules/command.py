@@ -5,11 +5,12 @@ Each command is answered once, and all commands of one text are answered in a si
 
 from collections.abc import Iterator, Sequence
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Permission, TextId
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command_spec import CommandGroup
 from bot.commands.parser import ParsedLine, parse_terminal_command
-from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker, build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -34,7 +35,6 @@ from bot.record.observed import CommandsReadLate, LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.vocabulary import Permission, TextId
 
 _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
 

@@ -6,9 +6,11 @@ A refusal reveals nothing: an item that is hidden from the thread is treated as 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.commands import command as syntax
 from bot.commands.arguments import ArgumentSlot
-from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -30,13 +32,11 @@ from bot.record.message import (
     StatusShown,
 )
 from bot.record.observed import MissingAppPermissions
-from bot.registry import Registry, cache_until_registries_change
 from bot.state.feature_tables.last_commands import NO_ITEM
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.mentions import ItemMention
-from bot.vocabulary import IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)

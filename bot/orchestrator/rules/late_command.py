@@ -5,10 +5,11 @@ All functions are pure. ``decide/late_lookups.py`` asks GitHub what has changed.
 
 from hashlib import sha256
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, CommandMistake
-from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import CommandSubject, Speaker, resolve_command_item
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import get_command_subject
@@ -18,7 +19,6 @@ from bot.record.observed import MAX_COMMAND_AGE, EarlierCommandOutcome, LateComm
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.last_commands import NO_ITEM, is_overruled_by_later_command
 from bot.state.model import State
-from bot.vocabulary import IssueId
 
 
 def apply_earlier_outcome(command: Command | CommandMistake, digest: str, speaker: Speaker) -> Speaker:

@@ -6,7 +6,8 @@ It also notes the entries of the lists in an issue's description.
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.blockers import list_stated_blockers
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -47,7 +48,6 @@ from bot.state import keys
 from bot.state.events import get_item_state
 from bot.state.model import State
 from bot.text.links import LinkStatement, apply_github_closing_keywords
-from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.work.pulls import has_pull_as_parent
 
 

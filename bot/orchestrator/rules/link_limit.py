@@ -5,6 +5,7 @@ said only in the reply to a command and in `/ecos why`: long logs are pasted eve
 nothing relevant at their end.
 """
 
+from bot.basics.vocabulary import IssueId, Permission
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -15,7 +16,6 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import get_silence_end
-from bot.vocabulary import IssueId, Permission
 
 
 def warn_of_too_many_items(inbound: Inbound, situation: Situation) -> Decision:

@@ -5,6 +5,7 @@ It deletes whole comments: after an edit, readers could still find the words in 
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import Visibility
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.correction import find_obsolete_replies
 from bot.orchestrator.inputs.situation import Situation
@@ -22,7 +23,6 @@ from bot.record.inbound import (
 from bot.state.model import State
 from bot.state.pending import TRANSFERRED_REPLIES_ID
 from bot.state.visibility import find_replies_naming_hidden_repos
-from bot.vocabulary import Visibility
 
 
 def clean_up_replies(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:

@@ -6,7 +6,9 @@ The last rules see all of these facts, and return what to do about them on GitHu
 
 from collections.abc import Callable
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import ItemState
 from bot.orchestrator.inputs.changes import LastRule, compute_changes
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import is_from_removed_source, is_stale_import
@@ -24,9 +26,7 @@ from bot.record.action import Action
 from bot.record.fact import ItemObserved
 from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, Inbound, TextRereadDue
-from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import ItemState
 
 RULES_VERSION = 12
 """The version of the rules. Raise it whenever the same situation would be decided differently.

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 from bot.orchestrator.inputs.admission import must_await_survey
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.edit_conflict import keep_first_body
@@ -39,7 +40,6 @@ from bot.record.inbound import (
 )
 from bot.record.observed import PullHeadSeen, VisibilitySeen
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
 _CLOSE_OR_REOPEN = (ItemChange.CLOSED, ItemChange.REOPENED)
 

@@ -7,10 +7,10 @@ queues.
 from collections import deque
 from collections.abc import Callable
 
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.github.pacer import Pacer, creates_content
 from bot.github.port import Call
 from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
-from bot.vocabulary import InstallationId, Instant
 
 CallQueueKey = tuple[bool, InstallationId | None, bool, bool]
 """The key of a queue: whether the call is in the background, its installation, whether it writes, and whether

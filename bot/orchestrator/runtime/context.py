@@ -12,9 +12,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from bot import frozen
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics import frozen
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DraftId, Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 from bot.github.notices import ApiWarningTracker
 from bot.github.pacer import Pacer
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
@@ -45,7 +46,6 @@ from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
 from bot.state.repo_settings import find_master_issues
 from bot.system.notifier import Notifier
-from bot.vocabulary import DraftId, Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 ERASING_INBOUNDS = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 """The types of inbounds after which texts may be erased."""

@@ -5,8 +5,8 @@ The delays are kept only in memory. The work itself is in the log.
 
 from collections.abc import Mapping
 
-from bot.frozen import dataclass
-from bot.vocabulary import Instant
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 
 MIN_PRUNE_THRESHOLD = 1_000
 """Expired delays are not dropped until more than this many delays are stored."""

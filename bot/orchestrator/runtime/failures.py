@@ -5,12 +5,12 @@ from hashlib import sha256
 from itertools import count
 from traceback import extract_tb
 
+from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.log.errors import Stopped
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record import codec
 from bot.record.inbound import BackgroundWorkFailed
 from bot.record.payload import Received
-from bot.vocabulary import Instant, IssueId, RepoId
 
 
 def describe_failure(error: Exception, activity: str) -> str:

@@ -8,7 +8,8 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Protocol
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 from bot.log.port import Fence
 from bot.orchestrator.runtime.github_contact import GitHubContact
 from bot.orchestrator.runtime.limits import ReplicaLimits
@@ -16,7 +17,6 @@ from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.orchestrator.say.wording import format_minute
 from bot.state.imports import get_import_progress
 from bot.state.model import State
-from bot.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 
 MAX_WAIT_FOR_POLLING = Duration(200_000)
 """How long roll-ups wait for polling, and how long a repository may fail before nobody waits for it any more."""

@@ -7,9 +7,9 @@ webhooks, each worker warns and retries by itself.
 from collections import deque
 from collections.abc import Callable, Mapping
 
+from bot.basics.vocabulary import Instant, RepoId
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call
 from bot.orchestrator.runtime.scheduler import WakeSignal
-from bot.vocabulary import Instant, RepoId
 
 MAX_PENDING_WARNINGS = 100
 

@@ -1,11 +1,11 @@
 """Defines a replica's timeouts, retry delays, polling intervals and limits on concurrency."""
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import DAY, HOUR, Duration
 from bot.crews import settings
-from bot.frozen import dataclass, field
 from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
-from bot.vocabulary import DAY, HOUR, Duration
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,9 @@ from collections.abc import Awaitable, Callable
 from enum import StrEnum
 from urllib.parse import quote
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
 from bot.config.research import ResearchSettings
-from bot.errors import Outage
-from bot.frozen import dataclass
 from bot.text.relations import strip_accents
 
 ARXIV_ID = re.compile(r"[0-9]{2}(?:0[1-9]|1[0-2])\.[0-9]{4,5}|[a-z-]{2,10}/[0-9]{7}")

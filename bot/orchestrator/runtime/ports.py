@@ -5,9 +5,10 @@ from typing import Protocol
 
 import structlog
 
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import Index, Instant
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
-from bot.frozen import dataclass, field
 from bot.github.own.rival_detector import RivalDetector
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
@@ -19,7 +20,6 @@ from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import SessionContents
 from bot.state.model import State
-from bot.vocabulary import Index, Instant
 
 
 def _log_warning(text: str) -> None:

@@ -6,7 +6,8 @@ folded.
 
 from hashlib import sha256
 
-from bot.errors import BrokenInvariant, NewerLedger
+from bot.basics.errors import BrokenInvariant, NewerLedger
+from bot.basics.vocabulary import Index, Instant, StateHash, Term
 from bot.log.history import HistoryReader, StoredSnapshot
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
@@ -16,7 +17,6 @@ from bot.record.payload import Decided, PolicyAdopted, Received, TermStarted
 from bot.state import snapshot
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.vocabulary import Index, Instant, StateHash, Term
 
 _RECEIVED_KIND = codec.get_kind_name(Received)
 

@@ -10,7 +10,7 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Any, TypeVar
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 Result = TypeVar("Result")
 

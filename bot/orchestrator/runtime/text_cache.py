@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from itertools import islice
 
+from bot.basics.vocabulary import TextId
 from bot.record.text import Text
-from bot.vocabulary import TextId
 
 MAX_CACHE_CHARS = 2_000_000
 """The size of the cache, in characters."""

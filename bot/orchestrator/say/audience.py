@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Any, Generic, TypeVar
 
+from bot.basics.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.orchestrator.inputs.name_lookup import is_in_ecosystem
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import PlanEntry
@@ -25,7 +26,6 @@ from bot.state.visibility import may_name_repository, may_show_code
 from bot.text.escape import escape_markdown, quote_as_code
 from bot.text.outline import read_entry_texts
 from bot.text.templates import Markdown
-from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.work.status import WorkModel
 
 MAX_TASK_CHARS = 200

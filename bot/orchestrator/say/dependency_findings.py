@@ -2,7 +2,8 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import find_guessed_links
@@ -18,7 +19,6 @@ from bot.state.feature_tables.branches import list_base_pulls
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
-from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 from bot.work.merge_dependencies import (
     find_merge_dependencies,

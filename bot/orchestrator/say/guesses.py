@@ -5,10 +5,10 @@ All functions are pure.
 
 from collections.abc import Iterable, Iterator
 
+from bot.basics.vocabulary import Relation
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.state.model import Proof, State
-from bot.vocabulary import Relation
 from bot.work.pulls import has_pull_as_parent
 
 

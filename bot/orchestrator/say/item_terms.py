@@ -7,11 +7,11 @@ import heapq
 import re
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import IssueId
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
 from bot.text.plain import to_plain_line
 from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, count_terms
-from bot.vocabulary import IssueId
 
 MAX_SEARCHED_ITEMS = 10_000
 """The most items that are searched."""

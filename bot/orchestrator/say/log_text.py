@@ -4,7 +4,9 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from typing import Generic, TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 from bot.github.objects import GHOST
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.audience import Audience
@@ -15,9 +17,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
 from bot.record.link import Link, Origin, Provenance
 from bot.record.text import Span
-from bot.registry import Registry
 from bot.text.escape import quote_as_code
-from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,6 @@
 """Finds whom a comment mentions when agents' work needs a person. Pure."""
 
+from bot.basics.vocabulary import IssueId, Visibility
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
@@ -8,7 +9,6 @@ from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Visibility
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, build_work_for_readers
 

@@ -11,11 +11,11 @@ from graphlib import CycleError, TopologicalSorter
 from itertools import islice
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding, collect_dependency_findings, list_dependencies
 from bot.state.cycles import ItemPath, find_cycles
-from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
 

@@ -8,11 +8,11 @@ https://mermaid.js.org/syntax/flowchart.html
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 
+from bot.basics.vocabulary import IssueId, Relation
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
 from bot.text.plain import truncate_line
-from bot.vocabulary import IssueId, Relation
 from bot.work.reasons import WorkStatus
 
 MAX_LINK_DISTANCE = 2

@@ -5,11 +5,11 @@ A hidden repository is treated as nonexistent, so that nobody can probe for it. 
 
 import re
 
+from bot.basics.vocabulary import RepoName
 from bot.commands.arguments import suggest_similar_word
 from bot.orchestrator.inputs.name_lookup import build_name_resolver, is_in_ecosystem
 from bot.orchestrator.say.audience import Audience
 from bot.state.repo_settings import resolve_settings
-from bot.vocabulary import RepoName
 
 _REFERENCE = re.compile(r"`?(?:([\w.-]+)/)?([\w.-]+)`?\s?(#[1-9][0-9]{0,9})[`>,;]*", re.ASCII)
 

@@ -8,13 +8,13 @@ pure.
 from collections.abc import Callable, Collection
 from functools import cache
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import InstallationId, IssueId, RepoId
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
-from bot.registry import Registry
 from bot.text.templates import Markdown
-from bot.vocabulary import InstallationId, IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.commands.catalogue import find_command_spec, list_command_specs
 from bot.commands.command_spec import CommandSpec
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
@@ -47,14 +49,12 @@ from bot.record.message import (
     StatusShown,
 )
 from bot.record.observed import MAX_COMMAND_AGE, MissingAppPermissions
-from bot.registry import Registry, cache_until_registries_change
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quote_as_code
 from bot.text.relations import list_canonical_relation_words
 from bot.text.templates import Markdown
-from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.work.endings import get_end_reason
 from bot.work.plan import compute_progress, is_finished_plan
 from bot.work.reasons import ReasonKind

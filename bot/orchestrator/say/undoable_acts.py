@@ -1,15 +1,18 @@
-"""Defines the acts of ecos that can be undone. Each feature lists its own; the command is in ``bot/features/undo/``."""
+"""Defines the acts of ecos that can be undone.
+
+Each feature lists its own; the command is in ``bot/features/upkeep/undo/``.
+"""
 
 from collections.abc import Callable, Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import Instant, IssueId, Permission
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
-from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,8 @@ import re
 from collections.abc import Iterator
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Permission, Relation, TextId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import blank_out_details
 from bot.orchestrator.say.audience import Audience
@@ -19,7 +20,6 @@ from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings
-from bot.vocabulary import IssueId, Permission, Relation, TextId
 from bot.work.merge_dependencies import (
     list_unresolved_merge_blocker_references,
 )

@@ -6,12 +6,12 @@ All functions are pure.
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 
+from bot.basics.vocabulary import FOREVER, Instant, IssueId, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.text.escape import quote_as_code
 from bot.text.relations import get_canonical_relation_word
 from bot.text.templates import Markdown, MessageTemplates
-from bot.vocabulary import FOREVER, Instant, IssueId, Relation
 from bot.work.endings import is_dropped
 
 TEXTS = MessageTemplates(__file__)

@@ -6,8 +6,9 @@ work only if nothing of it is left. One that is reverted or gone has kept it if 
 
 from collections.abc import Iterable, Sequence
 
-from bot.errors import Outage
-from bot.frozen import dataclass, replace
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import InstallationId, IssueId, RepoName
 from bot.github.files.changed_lines import (
     Change,
     collect_paths,
@@ -44,7 +45,6 @@ from bot.text.issue_commits import (
     find_issue_commits,
     list_commits_in_effect,
 )
-from bot.vocabulary import InstallationId, IssueId, RepoName
 
 MIN_KEPT_SHARE = 0.5
 """The share of its lines with which a commit's work counts as there, although the commit is reverted or gone."""

@@ -7,8 +7,8 @@ release branch from ``dev``. Their history must not look unfinished. All functio
 from collections.abc import Collection, Mapping
 from operator import attrgetter
 
+from bot.basics.vocabulary import DAY, Instant, IssueId
 from bot.record.snapshots import Branches
-from bot.vocabulary import DAY, Instant, IssueId
 
 MAX_SIDE_BRANCH_WAIT = 30 * DAY
 """A branch that has kept a change for longer than this is assumed to be delivered without pull requests."""

@@ -7,13 +7,13 @@ transferred issue is erased only after the notes of sessions have been copied fr
 
 import sys
 
+from bot.basics.vocabulary import IssueId, TextId
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.payload import TextsErased
 from bot.record.text import Place, Span
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.model import State
-from bot.vocabulary import IssueId, TextId
 
 MAX_TEXTS_PER_ENTRY = 2_000
 """The maximum number of texts that one log entry erases, so that it stays below the size limit of an entry."""

@@ -5,11 +5,11 @@ Such a worker may, for example, look for changes that no webhook reports.
 
 from typing import ClassVar
 
+from bot.basics.registry import Registry
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Done
-from bot.registry import Registry
 
 
 class FeatureWorker:

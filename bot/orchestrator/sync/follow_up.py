@@ -10,7 +10,9 @@ from dataclasses import replace
 from functools import cache, partial
 from operator import is_
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
@@ -20,9 +22,7 @@ from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Decided, Received
-from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.work.changes import (
     compute_display_fingerprint,
     compute_graph_fingerprint,

@@ -3,7 +3,8 @@
 This runs before the import reads the same texts for links. All functions may raise Outage.
 """
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, IssueId
 from bot.github import changes, reader
 from bot.github.changes import ChangedItem
 from bot.github.listing import FetchedComment
@@ -17,7 +18,6 @@ from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.record.text import Place
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.imports import SCANS
-from bot.vocabulary import Index, IssueId
 
 
 async def log_comment_with_commands(repo_import: RepositoryImport, fetched_comment: FetchedComment) -> bool:

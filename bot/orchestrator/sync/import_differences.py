@@ -5,7 +5,8 @@ GitHub does not say who removed something, so the removal counts as done by its 
 
 from collections.abc import Collection, Mapping
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 from bot.github import listing
 from bot.github.comment import build_comment_call
 from bot.github.objects import GHOST, FetchedItem
@@ -26,7 +27,6 @@ from bot.record.text import Place
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import Repository
-from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 
 GONE_STATUSES = (404, 410)
 

@@ -7,7 +7,8 @@ since they were not meant for it.
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 from bot.github.listing import FetchedComment, FetchedPullHead
 from bot.github.objects import FetchedItem
 from bot.github.own.question_comment import is_question_or_answer
@@ -39,7 +40,6 @@ from bot.state.model import State
 from bot.text.mentions import count_possible_mentions
 from bot.text.outline import count_possible_checkboxes
 from bot.text.sentences.lookalikes import may_contain_reference
-from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 MAX_TEXTS_PER_ENTRY = 100
 """The maximum number of texts that share one log entry."""

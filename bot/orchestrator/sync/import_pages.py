@@ -14,8 +14,9 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from bot.errors import Outage
-from bot.frozen import dataclass, field
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
 from bot.github.native_relations import has_native_relation
@@ -36,7 +37,6 @@ from bot.state import imports
 from bot.state.imports import ITEM_LIST_NAME
 from bot.text.mentions import count_possible_mentions
 from bot.text.outline import may_list_work
-from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES = "bodies"
 COMMENTS = "comments"

@@ -8,7 +8,8 @@ import dataclasses
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.github import listing, reader
 from bot.github.listing import FetchedPullHead
 from bot.github.port import Call, Outcome
@@ -21,7 +22,6 @@ from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.graph import find_inferred_proofs
 from bot.text.pull_names import may_title_name_issue
-from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 MAX_UNINFORMATIVE_PULLS_IN_A_ROW = 100
 """The listing of closed pull requests stops after this many in a row whose branches reveal nothing."""

@@ -8,6 +8,7 @@ where a count differs from the state. GitHub does not say who made a relation, s
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 from bot.github import listing
 from bot.github.native_relations import build_related_items_call, has_native_relation, read_related_items
 from bot.github.objects import GHOST, FetchedItem
@@ -23,7 +24,6 @@ from bot.state.imports import SCANS
 from bot.state.model import Repository
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
 from bot.state.views import get_issue_ref
-from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 
 MAX_RELATIONS_PER_ENTRY = 50
 """The maximum number of relations that share one log entry."""

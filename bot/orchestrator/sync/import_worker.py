@@ -6,9 +6,10 @@ decided, so a person's command waits for at most one page of each installation.
 
 from collections.abc import Callable, Iterable, Iterator
 
-from bot.backoff import compute_backoff
-from bot.errors import Outage
-from bot.frozen import dataclass, field
+from bot.basics.backoff import compute_backoff
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -21,7 +22,6 @@ from bot.state.backlog import format_import_name
 from bot.state.imports import ITEM_LIST_NAME
 from bot.state.reachability import find_unreachable_repos, is_cause_out_of_reach
 from bot.state.visibility import may_readers_know
-from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
 MAX_UNDECIDED_CAUSES = 8
 """An import pauses while more than this many other causes are undecided."""

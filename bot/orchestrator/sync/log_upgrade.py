@@ -7,7 +7,8 @@ requests have no entries.
 
 from collections.abc import Iterable, Iterator
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, TextId
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.entries import resolve_outline
@@ -27,7 +28,6 @@ from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.text.entries import PlanOutline
 from bot.text.outline import may_list_work
-from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
 
 ENTRIES_RULES_VERSION = 9
 """The first version of the rules that logs plan entries as they are read today."""

@@ -10,7 +10,8 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from heapq import heappop, heappush
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.reader import NotOffered
 from bot.github.reconcile import (
     IGNORED_DELIVERY_STATUS,
@@ -24,7 +25,6 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled
 from bot.state.deliveries import get_redelivery_window
-from bot.vocabulary import Duration, Instant
 
 MAX_CONCURRENT_READS = 10
 """The number of webhook payloads that are read at the same time."""

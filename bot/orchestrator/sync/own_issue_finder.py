@@ -2,6 +2,7 @@
 
 from typing import Generic, TypeVar
 
+from bot.basics.vocabulary import IssueId
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
@@ -9,7 +10,6 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.payload import Decided
-from bot.vocabulary import IssueId
 
 Mark = TypeVar("Mark")
 

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 
+from bot.basics.vocabulary import IssueId, Relation, TextId
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import MAX_TASK_CHARS
 from bot.record.fact import PlanEntry
@@ -13,7 +14,6 @@ from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatc
 from bot.state.model import State
 from bot.text.outline import read_entry_texts
 from bot.text.same_work import measure_similarity, prepare_title_for_comparison
-from bot.vocabulary import IssueId, Relation, TextId
 
 MAX_COMPARED_ENTRIES = 200
 """The maximum number of entries of one plan that are compared with titles."""

@@ -6,8 +6,9 @@ GitHub may list a delivery minutes after it sent it, so each check overlaps the 
 
 from collections.abc import Callable
 
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Index, Instant
 from bot.github.reader import NotOffered
 from bot.github.reconcile import DeliveryAttempt, DeliveryWindow, MissedDeliveryReport, find_missed_deliveries
 from bot.orchestrator.runtime.context import WorkerContext
@@ -16,7 +17,6 @@ from bot.orchestrator.sync.missed_webhooks import MissedWebhookFetcher, PayloadR
 from bot.record.payload import DeliveryMissed, WebhookDeliveriesReconciled, make_webhook_cause
 from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
 from bot.state.pending import is_beyond_clock_skew
-from bot.vocabulary import Duration, Index, Instant
 
 SECOND_MS = 1_000
 """One second, which is the precision of GitHub's timestamps."""

@@ -4,8 +4,9 @@ from collections.abc import Awaitable, Callable, Iterable
 from hashlib import sha256
 from typing import Protocol
 
-from bot.errors import Outage
-from bot.frozen import dataclass, field
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import DeliveryId, Index, InstallationId, Instant, IssueId, IssueRef, RepoId, TextId
 from bot.github.objects import NOBODY, FetchedItem
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -25,7 +26,6 @@ from bot.record.payload import Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.state.imports import is_scan_installation, make_scan_installation_id
 from bot.state.model import Repository, State
-from bot.vocabulary import DeliveryId, Index, InstallationId, Instant, IssueId, IssueRef, RepoId, TextId
 
 IMPORT_CAUSE_PREFIX = "import:"
 """The prefix of the cause of each log entry that an import writes."""

@@ -11,8 +11,9 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from bot.errors import Outage
-from bot.frozen import dataclass
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
@@ -30,7 +31,6 @@ from bot.state.imports import (
 )
 from bot.state.model import Repository, State
 from bot.state.reachability import list_retention_deadlines
-from bot.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 
 MAX_REPOSITORIES_PER_ENTRY = 200
 """The maximum number of repositories in one log entry, which keeps the entry far below its size limit."""

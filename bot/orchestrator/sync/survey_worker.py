@@ -11,7 +11,8 @@ them, because they decide what a name like ``api#29`` means.
 
 from collections.abc import Callable, Iterator
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import is_admitted, may_change_selection
 from bot.orchestrator.inputs.incoming_text import get_inbound_source, is_from_removed_source
@@ -28,7 +29,6 @@ from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
 from bot.state.reachability import list_retention_deadlines
-from bot.vocabulary import InstallationId, Instant
 
 SURVEY_WORK_NAME = "survey"
 """The survey's name in the log and among the delays."""

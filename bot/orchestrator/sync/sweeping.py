@@ -7,6 +7,7 @@ too early.
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import CheckLevel, IssueId
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import ItemRefreshSweepDue
@@ -16,7 +17,6 @@ from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.model import State
 from bot.state.native_relations import MIRRORED_RELATIONS
 from bot.state.repo_settings import get_check_level
-from bot.vocabulary import CheckLevel, IssueId
 
 MAX_ITEMS_PER_SWEEP = 200
 """The maximum number of items in one sweep, which keeps its decision far below the size limit of a log entry."""

@@ -2,8 +2,8 @@
 
 from typing import TypedDict
 
+from bot.basics.vocabulary import InstallationId, Instant
 from bot.system.reports import ClockReport, TasksReport
-from bot.vocabulary import InstallationId, Instant
 
 
 class DelayReport(TypedDict):

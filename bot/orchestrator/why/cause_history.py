@@ -5,7 +5,8 @@ from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, IssueId, Term
 from bot.log.history import HistoryReader
 from bot.log.port import TERM_STARTED
 from bot.orchestrator.runtime.recovery import recover_state
@@ -14,7 +15,6 @@ from bot.record.action import make_action_id
 from bot.record.entry import CommittedEntry, Entry
 from bot.record.payload import Decided, DeliveryMissed, Payload, Received
 from bot.state.fold import evolve
-from bot.vocabulary import Index, IssueId, Term
 
 _DECIDED_KIND = codec.get_kind_name(Decided)
 _RECEIVED_KIND = codec.get_kind_name(Received)

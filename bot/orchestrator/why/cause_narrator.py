@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Term
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, find_term_leader
@@ -30,7 +31,6 @@ from bot.record.payload import (
     Unparked,
     WebhookDeliveriesReconciled,
 )
-from bot.vocabulary import Term
 
 
 @dataclass(frozen=True, slots=True)

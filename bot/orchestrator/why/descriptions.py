@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
+from bot.basics.registry import Registry, cache_until_registries_change
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance, format_timestamp
 from bot.record.detail import CheckKept, WriteOutcomeDetail
 from bot.record.fact import (
@@ -27,7 +28,6 @@ from bot.record.fact import (
 )
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound, ItemPollDue
 from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
-from bot.registry import Registry, cache_until_registries_change
 
 
 def describe_record(record: Fact | WriteOutcomeDetail | FeatureInbound, log_text: LogFormatter) -> str:

@@ -2,7 +2,8 @@
 
 from typing import assert_never
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import UserId
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source
 from bot.orchestrator.say.log_text import LogFormatter, format_permission, hide_ghost_login
@@ -39,7 +40,6 @@ from bot.record.link import Origin
 from bot.record.observed import DecisionObservations
 from bot.state.keys import parse_item_key
 from bot.text.escape import quote_as_code
-from bot.vocabulary import UserId
 
 
 @dataclass(frozen=True, slots=True)

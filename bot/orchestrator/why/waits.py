@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from functools import partial
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
@@ -13,7 +14,6 @@ from bot.record.action import ActionId
 from bot.record.payload import Failed
 from bot.state.backlog import BacklogKind, InstallationBacklog, list_backlogs
 from bot.state.model import State
-from bot.vocabulary import Instant
 
 SURVEY_WORK_NAME = "survey"
 IN_PROGRESS_REASON = "in progress"

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import yaml
 
+from bot.basics.errors import Misconfigured
 from bot.config.document import Entry, parse_document
 from bot.config.plain_text import read_text
-from bot.errors import Misconfigured
 from bot.runner.agents.profile_keys import RepositorySteps, parse_repositories
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests
 from bot.system.files import replace_file

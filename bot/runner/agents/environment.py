@@ -7,10 +7,10 @@ import os
 import sysconfig
 from collections.abc import Iterable, Mapping
 
+from bot.basics.errors import Misconfigured
 from bot.config.installation import IN_AGENT_RUN_VARIABLE
 from bot.config.notify import list_secret_addresses
 from bot.config.variables import CREDENTIAL_NAME, is_credential
-from bot.errors import Misconfigured
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 

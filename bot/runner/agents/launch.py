@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.values import quote_for_error
-from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile

@@ -10,8 +10,8 @@ from bot.config.document import Entry, find_number_read_as_comment
 from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
-from bot.features.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.runner.agents.output import READERS_BY_FORMAT
+from bot.runner_api.runs import MAX_NAMED_SIBLINGS
 from bot.toolchains.project_command import Command, ProjectCommand, normalize_folder
 
 PLACEHOLDER_NAMES = (

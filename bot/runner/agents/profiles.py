@@ -11,11 +11,10 @@ from dataclasses import astuple, dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from bot.basics.errors import Misconfigured
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_document
 from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
-from bot.errors import Misconfigured
-from bot.features.runs.arguments import MAX_FALLBACKS
 from bot.github.writes.marker import hash_text
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -26,6 +25,7 @@ from bot.runner.agents.profile_keys import (
     parse_repositories,
     validate_key,
 )
+from bot.runner_api.runs import MAX_FALLBACKS
 from bot.system.places import get_config_folder
 from bot.toolchains.project_command import Command, ProjectCommand
 

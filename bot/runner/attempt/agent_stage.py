@@ -5,9 +5,8 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from bot.errors import Outage
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs import arguments as runs
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Language
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import clean_record
 from bot.runner.agents import supervise
@@ -33,8 +32,9 @@ from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
 from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import ContextReport
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
 _INTERRUPTED_MESSAGE = "the agent was interrupted"

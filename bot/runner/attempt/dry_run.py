@@ -5,10 +5,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TypedDict
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs import arguments as runs
 from bot.runner.libraries.surroundings import preview_siblings
 from bot.runner.parts import RunnerParts
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import ContextReport
 
 
 class PlannedJob(TypedDict):

@@ -11,10 +11,9 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.claims.operations import CONTEXT
-from bot.features.claims.tools.arguments import Context, ContextReport
-from bot.features.runs import arguments as runs
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import IssueRef
+from bot.features.agents.tools.operations import CONTEXT
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -33,8 +32,9 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import Context, ContextReport
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import IssueRef
 
 COST_REPORT_GRACE_SECONDS = 20
 """How long an agent that gave its issue back may take to exit and report its cost.

@@ -2,15 +2,15 @@
 
 from contextlib import suppress
 
-from bot.errors import Outage
-from bot.features.preflight.report import Problem
-from bot.features.preflight.rights import check_token_scopes
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.errors import Outage
+from bot.features.oversight.preflight.rights import check_token_scopes
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner.git.workflows import needs_workflow_right
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
+from bot.runner_api.preflight import Problem
+from bot.runner_api.runs import RunnerJob
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 
 

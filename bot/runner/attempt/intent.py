@@ -2,13 +2,13 @@
 
 from dataclasses import replace
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import RunnerJob
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import render_vouched_context
 from bot.runner.publishing.renaming import find_new_title, rename_pull
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import RunnerJob
 
 
 async def record_task(job: RunnerJob, workspace: Workspace, context: ContextReport) -> None:

@@ -3,9 +3,7 @@
 import time
 from dataclasses import replace
 
-from bot.errors import Outage
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.pin_arguments import PassedTests
+from bot.basics.errors import Outage
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.attempt.branch_lock import PlanBranchLock
@@ -30,6 +28,8 @@ from bot.runner.publishing.delivery import (
 from bot.runner.publishing.description import get_earlier_unpublished
 from bot.runner.publishing.renaming import rename_pull
 from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.pins import PassedTests
 
 MAX_PUSH_TRIES = 3
 """How often the work is tested and a push is tried while people keep changing the branch."""

@@ -1,6 +1,5 @@
 """Checks that a repair has mended what failed with moved pins. The workspace's stand-ins hide such a failure."""
 
-from bot.features.runs.arguments import RunnerJob
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
@@ -12,6 +11,7 @@ from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
 from bot.runner.result import AttemptResult
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
+from bot.runner_api.runs import RunnerJob
 
 _ADVICE = """\
 ecos has moved the pins of {packages} to the new code in a scratch checkout, and run the real installer and the tests.

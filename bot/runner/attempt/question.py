@@ -4,15 +4,15 @@ import re
 from contextlib import suppress
 
 from bot.api.arguments import MAX_TEXT_LENGTHS
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.claims.operations import ASK
-from bot.features.claims.tools.arguments import Ask
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.features.agents.tools.operations import ASK
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import QUESTION_PREFIX
 from bot.runner.publishing.delivery import sanitize_text
+from bot.runner_api.agent_tools import Ask
+from bot.runner_api.runs import RunnerJob
 from bot.text.agent_reports import find_no_change_report, says_no_change_is_needed
 
 _QUESTION_PATTERN = re.compile(rf"[#*`\s]*{QUESTION_PREFIX.rstrip(':')}\s?:[*`]*\s*(\S.*)", re.DOTALL)

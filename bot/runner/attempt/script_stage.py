@@ -1,6 +1,6 @@
 """Runs the script of an attempt. Only its exit code and its changes count, since it has no words."""
 
-from bot.features.claims.tools.arguments import ContextReport
+from bot.basics.vocabulary import Language
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.attempt.claim import AttemptClaim
@@ -12,8 +12,8 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
+from bot.runner_api.agent_tools import ContextReport
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
 _ENDINGS_BY_EXIT = {"silent": AgentAttemptEnding.SILENT, "limit": AgentAttemptEnding.LIMIT}

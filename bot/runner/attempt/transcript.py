@@ -6,11 +6,11 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import APPEND_TRANSCRIPT
+from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.features.agents.runs.operations import APPEND_TRANSCRIPT
 from bot.runner.agents.log import LogReader, add_to_log, read_log_sources
 from bot.runner.parts import RunnerParts
+from bot.runner_api import runs
 from bot.system.tasks import wait_for
 
 SEND_INTERVAL_SECONDS = 1.0

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import msgspec
 
-from bot.features.runs.arguments import MAX_ATTEMPTS_GIVEN_BACK
 from bot.runner.blame.agent_errors import FailureSignature, is_same_error
 from bot.runner.git.program import Git
+from bot.runner_api.runs import MAX_ATTEMPTS_GIVEN_BACK
 from bot.system.files import replace_file
 
 FAILURES_PER_TRIAL = 8

@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from math import inf
 from typing import Literal
 
-from bot.errors import Outage
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import BASE
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -18,7 +18,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.wording import explain_failed_run
-from bot.vocabulary import RepoName
+from bot.runner_api import runs
 
 MIN_FETCH_INTERVAL_SECONDS = 5
 """The shortest time between two fetches that look for a new commit on a base branch."""

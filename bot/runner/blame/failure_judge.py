@@ -9,9 +9,8 @@ import time
 from dataclasses import replace
 from functools import partial
 
-from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, FailedCommand
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -25,6 +24,8 @@ from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import explain_failed_run, explain_set_up_failure
+from bot.runner_api.pins import FailedCommand
+from bot.runner_api.runs import RunnerJob
 from bot.toolchains.toolchain import ProjectFiles
 
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.runner.git.program import Git, GitFailed
 from bot.system.files import write_script
 

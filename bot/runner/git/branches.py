@@ -5,13 +5,13 @@ import unicodedata
 from collections.abc import Iterable
 from itertools import chain, count
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
 from bot.runner.git.program import sanitize_message
 from bot.runner.git.push_errors import PullClosed
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
-from bot.vocabulary import IssueRef
 
 MAX_SLUG_LENGTH = 40
 _INVALID_BRANCH_PATTERN = re.compile(

@@ -12,8 +12,8 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Self
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.config.variables import NOTIFY_VARIABLE
-from bot.errors import Misconfigured, Outage
 from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
 from bot.system.places import find_program

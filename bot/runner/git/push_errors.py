@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 
 
 class ContentRefused(UserMistake):

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import msgspec
 
+from bot.basics.vocabulary import IssueRef
 from bot.record.proof import UnpublishedReason
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.github.remote import RemoteRepository
 from bot.system.files import replace_file
-from bot.vocabulary import IssueRef
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,7 @@ from copy import deepcopy
 from dataclasses import replace
 from pathlib import Path
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker

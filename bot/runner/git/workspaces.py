@@ -6,7 +6,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.runner.git.branches import build_branch_name, check_branch_name
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import BareClone
@@ -16,7 +17,6 @@ from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
-from bot.vocabulary import IssueRef
 
 _WORKSPACE_FOLDER_PATTERN = re.compile(r"w?([0-9]+)(?:\.old)?")
 """Matches the folder of a workspace, that of an earlier version of ecos, and one that is half removed."""

@@ -2,12 +2,12 @@
 
 from functools import partial
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, GitHub
 from bot.github.reader import build_next_page_call, build_repository_path, parse_answer, require_answer
 from bot.runner.github.unclear_writes import send_write
-from bot.vocabulary import IssueRef
 
 
 class _BodyResponse(GitHubShape):

@@ -2,9 +2,9 @@
 
 from collections.abc import Callable
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.runner.github.pulls import PullRequestClient
-from bot.vocabulary import IssueRef
 
 _MAX_DESCRIPTION_EDITS = 3
 """How often the runner tries an edit while others keep replacing the description."""

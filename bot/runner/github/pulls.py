@@ -9,7 +9,8 @@ from functools import partial
 from typing import Literal
 from urllib.parse import urlsplit
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
@@ -17,7 +18,6 @@ from bot.github.reader import build_repository_path, parse_answer, parse_if_pres
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.github.unclear_writes import send_write
 from bot.system.network.proxies import LOOPBACK_HOSTS
-from bot.vocabulary import IssueRef, RepoName
 
 
 class UnreadableRepository(Outage):

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from bot.features.runs.merge_test_arguments import PullHead, ReportedFiles
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -14,7 +14,7 @@ from bot.runner.github.pulls import PullBranches
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api.merge_tests import PullHead, ReportedFiles
 
 
 class JobOutdated(Exception):

@@ -6,10 +6,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
-from bot.features.runs.arguments import MAX_OUTPUT_CHARS
-from bot.features.runs.jobs.arguments import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -17,6 +14,9 @@ from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.recorded import load_local_profile
+from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
+from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
+from bot.runner_api.runs import MAX_OUTPUT_CHARS
 
 if TYPE_CHECKING:
     from bot.runner.parts import RunnerParts

@@ -5,10 +5,10 @@ from collections.abc import Iterable
 
 import msgspec
 
-from bot.features.runs.arguments import ProfileLimits
-from bot.features.runs.jobs.arguments import OfferedProfile, OfferedReviewer
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs import kinds
+from bot.runner_api.jobs import OfferedProfile, OfferedReviewer
+from bot.runner_api.runs import ProfileLimits
 
 ALL_KINDS = tuple(module.name for module in pkgutil.iter_modules(kinds.__path__))
 FALLBACK_KINDS = ("merge_test", "pin", "pin_trial", "plan_review", "revert", "user_test", "verdicts")

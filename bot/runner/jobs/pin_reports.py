@@ -4,10 +4,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, PassedTests, PinJob, PinTarget, ReportPins
 from bot.record.pins import KeptPin
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
+from bot.runner_api.pins import PassedTests, PinJob, PinTarget, ReportPins
 from bot.toolchains.git_addresses import is_commit_id
 
 

@@ -3,14 +3,14 @@
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
-from bot.features.runs.pull_job import PullJob
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api.pull_job import PullJob
 
 
 @asynccontextmanager

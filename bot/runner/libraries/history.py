@@ -5,12 +5,12 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Self
 
+from bot.basics.vocabulary import IssueRef, PinKind, RepoName
 from bot.runner.git.clone import BRANCH_PREFIX, BareClone
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 from bot.toolchains.tags import is_same_version, read_tag_version, sort_releases
 from bot.toolchains.toolchain import Pin
-from bot.vocabulary import IssueRef, PinKind, RepoName
 
 _TAG_PREFIX = "refs/tags/"
 _COMMIT_PATTERN = re.compile("[0-9a-f]{7,64}")

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from bot.features.runs.operations import PRIVATE_DEPENDENCIES
-from bot.features.runs.pin_arguments import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import PRIVATE_DEPENDENCIES
 from bot.runner.git.program import format_settings
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import SERVED_SETTINGS_PATH, ServedCopy, format_served_address
@@ -14,9 +14,9 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import GitHost
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
+from bot.runner_api.pins import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
 from bot.toolchains.table import TOOLCHAINS
 from bot.toolchains.toolchain import ProjectFiles
-from bot.vocabulary import RepoName
 
 
 @dataclass(frozen=True, slots=True)

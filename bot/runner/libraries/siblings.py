@@ -3,9 +3,9 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from bot.errors import Outage
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import SIBLINGS
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import SIBLINGS
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.trial_merge import try_merge
@@ -13,7 +13,7 @@ from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.vocabulary import RepoName
+from bot.runner_api import runs
 
 _WITHHELD_REASON = (
     "ecos does not know it, or not all readers of {home} may read its code. "

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from bot.basics.vocabulary import PinKind
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
@@ -13,7 +14,6 @@ from bot.runner.parts import RunnerParts
 from bot.toolchains.project_command import Command, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pins, get_toolchain
 from bot.toolchains.toolchain import Library, Link, LinkRequest, Pin, ProjectFiles, StandIn
-from bot.vocabulary import PinKind
 
 
 @dataclass(frozen=True, slots=True)

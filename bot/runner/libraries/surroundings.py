@@ -4,9 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from bot.errors import Outage
-from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.pin_arguments import PinnedPackage, SiblingCommit
+from bot.basics.errors import Outage
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
@@ -18,6 +16,8 @@ from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnava
 from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.siblings import SiblingNote
+from bot.runner_api.pins import PinnedPackage, SiblingCommit
+from bot.runner_api.runs import RunnerJob
 from bot.toolchains.toolchain import ProjectFiles
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import PinKind
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.project_files import read_project_files
@@ -16,7 +17,6 @@ from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.table import get_toolchain
 from bot.toolchains.toolchain import ProjectFiles
-from bot.vocabulary import PinKind
 
 _LIBRARY_CHECKOUT_NAME = "pins"
 

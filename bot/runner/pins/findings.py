@@ -3,8 +3,8 @@
 import asyncio
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.features.runs.pin_arguments import MAX_PACKAGE_CHANGES
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import PinKind, RepoId
 from bot.record.pins import PackageChange, PinFate, PinTrial, TriedPin
 from bot.record.proof import clean_record
 from bot.runner.git.diff import read_diff
@@ -15,9 +15,9 @@ from bot.runner.parts import RunnerParts
 from bot.runner.pins.combination import Combination
 from bot.runner.pins.goals import PinGoal
 from bot.runner.pins.stale_files import find_stale_files
+from bot.runner_api.pins import MAX_PACKAGE_CHANGES
 from bot.toolchains.package_changes import changes_only_packages, list_package_changes
 from bot.toolchains.table import is_manifest
-from bot.vocabulary import PinKind, RepoId
 
 
 async def describe_trial(

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import PinKind
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
@@ -14,7 +15,6 @@ from bot.runner.parts import RunnerParts
 from bot.toolchains.table import find_pins
 from bot.toolchains.tags import is_same_version
 from bot.toolchains.toolchain import MoveTarget, Pin
-from bot.vocabulary import PinKind
 
 
 @dataclass(frozen=True, slots=True, eq=False)

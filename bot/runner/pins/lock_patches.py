@@ -1,9 +1,9 @@
 """Carries the lock files of a trial to the real move, which may run on another machine."""
 
-from bot.features.runs.pin_arguments import MAX_LOCK_PATCH_CHARS
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import FreshCheckout
 from bot.runner.git.program import Git, split_nul_separated
+from bot.runner_api.pins import MAX_LOCK_PATCH_CHARS
 from bot.toolchains.lock_files import may_hold_tried_versions
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.features.runs.pin_arguments import PinJobLibrary
+from bot.basics.vocabulary import PinKind, RepoId, RepoName
 from bot.record.pins import KeptPin
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
@@ -12,10 +12,10 @@ from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.parts import RunnerParts
 from bot.runner.pins.goals import PinGoal, build_published_goal, list_chosen_targets
+from bot.runner_api.pins import PinJobLibrary
 from bot.toolchains.table import find_pins
 from bot.toolchains.tags import is_same_version
 from bot.toolchains.toolchain import ProjectFiles
-from bot.vocabulary import PinKind, RepoId, RepoName
 
 
 @dataclass(frozen=True, slots=True, eq=False)

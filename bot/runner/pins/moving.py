@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from bot.basics.vocabulary import PinKind
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
@@ -22,7 +23,6 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, find_pins, list_install_variables, names_new_registry
 from bot.toolchains.toolchain import REFUSAL_EXIT_CODE, MoveRequest, PinMove, ProjectFiles
-from bot.vocabulary import PinKind
 
 
 class PinCommandFailed(Exception):

@@ -3,14 +3,14 @@
 import re
 from collections.abc import Iterable
 
-from bot.features.runs.pin_arguments import MAX_STALE_FILES
+from bot.basics.vocabulary import PinKind
 from bot.record.proof import clean_record
 from bot.runner.git.program import Git, split_nul_separated
 from bot.runner.git.project_files import read_project_files
 from bot.runner.pins.goals import PinGoal
+from bot.runner_api.pins import MAX_STALE_FILES
 from bot.toolchains.table import is_manifest
 from bot.toolchains.toolchain import Pin
-from bot.vocabulary import PinKind
 
 _HISTORY_PATTERN = re.compile(r"(^|/)((changelog|changes|history|news)(\.md|\.rst|\.txt)?|go\.sum)$", re.IGNORECASE)
 """Matches the files that are meant to name earlier versions."""

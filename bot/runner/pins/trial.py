@@ -6,7 +6,6 @@ Each trial repeats the moves of its libraries, so it needs nothing that an earli
 import re
 from dataclasses import dataclass, replace
 
-from bot.features.runs.pin_arguments import LockPatches
 from bot.record.pins import PinTrial
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.trial_merge import try_merge
@@ -19,6 +18,7 @@ from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.wording import describe_new_failures
+from bot.runner_api.pins import LockPatches
 
 _OUTAGE_PATTERN = re.compile(
     r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC"

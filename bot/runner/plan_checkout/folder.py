@@ -7,7 +7,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.runner.git.work_folder import is_valid_copy_name
 from bot.system.files import remove_file, replace_file
 from bot.system.locks import FileLock

@@ -5,8 +5,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
-from bot.errors import Misconfigured, Outage
-from bot.features.merging.arguments import PlanPull, PlanPulls
+from bot.basics.errors import Misconfigured, Outage
+from bot.features.pulls.merging.arguments import PlanPull, PlanPulls
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone

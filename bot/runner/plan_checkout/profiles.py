@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.errors import Misconfigured
-from bot.features.merging.arguments import PlanPull
+from bot.basics.errors import Misconfigured
+from bot.features.pulls.merging.arguments import PlanPull
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_recorded_profile

@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.trial_merge import try_merge
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
-from bot.vocabulary import IssueRef, RepoName
 
 COMBINED_BRANCH = "ecos-combined"
 """The local branch in which several pull requests of one repository are merged."""

@@ -7,7 +7,7 @@ from dataclasses import fields, replace
 from functools import partial
 from pathlib import Path
 
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, locate_accepted_tests, locate_user_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.system.file_changes import watch_files

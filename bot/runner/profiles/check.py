@@ -8,14 +8,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Literal
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.blame import trial
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.pulls import PullRequestClient
-from bot.vocabulary import RepoName
 
 MAX_SILENCE_SECONDS = 120
 """How long the agent may print nothing during the check.

@@ -4,16 +4,16 @@ import asyncio
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
-from bot.features.runs.arguments import JOINT_BRANCH_PREFIX
+from bot.basics.vocabulary import RepoName
 from bot.github.files.git_objects import TreeEntry, read_blob, read_tree_entries
 from bot.github.port import Call, GitHub
 from bot.github.reader import build_repository_path, quote_path_segment
 from bot.runner.github.pulls import UnreadableRepository, list_open_heads
+from bot.runner_api.runs import JOINT_BRANCH_PREFIX
 from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.proposals.projects import list_needed_paths
 from bot.toolchains.proposals.selection import CommandList, Selection, select_commands
 from bot.toolchains.toolchain import ProjectFiles
-from bot.vocabulary import RepoName
 
 _MAX_MANIFESTS = 60
 """The most manifests that are read of one branch, from the root down. Each takes a request."""

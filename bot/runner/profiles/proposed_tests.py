@@ -6,7 +6,8 @@ from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import RepoName
 from bot.github.port import GitHub
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
@@ -15,7 +16,6 @@ from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.toolchains.proposals.selection import CommandList, Selection
-from bot.vocabulary import RepoName
 
 GitHubOpener = Callable[[], AbstractAsyncContextManager[GitHub]]
 

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from contextlib import suppress
 
+from bot.basics.errors import Misconfigured
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
-from bot.errors import Misconfigured
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_script
 from bot.runner.folder import Folder
 

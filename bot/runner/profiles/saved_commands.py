@@ -4,8 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from bot.features.preflight.report import CommandChange, PlannedCommands
-from bot.features.preflight.texts import CommandsRefused
+from bot.features.oversight.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets
@@ -13,6 +12,7 @@ from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
+from bot.runner_api.preflight import CommandChange, PlannedCommands
 from bot.toolchains.project_command import ProjectCommand
 
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
-from bot.features.runs.verdicts.wording import word_unpublished
+from bot.basics.vocabulary import Language
+from bot.findings.wording import word_unpublished
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.text.agent_reports import SUBJECT_PREFIX, TITLE_PREFIX
-from bot.vocabulary import Language
 
 _SUBJECT_RULE = f"""\
 If you changed files, add to the summary a line "{SUBJECT_PREFIX} ...", of at most 72 characters and without an

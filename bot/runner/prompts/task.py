@@ -5,8 +5,13 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar
 
-from bot.features.claims.repairs.rows import FailedCheck, ReviewRow, format_comment_location
-from bot.features.claims.tools.arguments import (
+from bot.basics.vocabulary import Language
+from bot.record.proof import UnpublishedChange
+from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
+from bot.runner.prompts.noise import NoiseFilter, remove_footers
+from bot.runner.prompts.publishing import describe_names, render_unpublished_section
+from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
+from bot.runner_api.agent_tools import (
     BlockerEntry,
     ContextEntry,
     ContextReport,
@@ -14,15 +19,10 @@ from bot.features.claims.tools.arguments import (
     PullEntry,
     QuestionEntry,
 )
-from bot.record.proof import UnpublishedChange
-from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
-from bot.runner.prompts.noise import NoiseFilter, remove_footers
-from bot.runner.prompts.publishing import describe_names, render_unpublished_section
-from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
+from bot.runner_api.pull_rows import FailedCheck, ReviewRow, format_comment_location
 from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 Entry = TypeVar("Entry")
 

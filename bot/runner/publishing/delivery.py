@@ -7,10 +7,16 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
-from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview, UnpublishedChange, clean_proof
+from bot.basics.vocabulary import IssueRef
+from bot.record.proof import (
+    MAX_COMMAND_CHARS,
+    BaseComparison,
+    CommitProof,
+    EarlierTestsCheck,
+    ModelReview,
+    UnpublishedChange,
+    clean_proof,
+)
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.git.workspace import Workspace
@@ -26,10 +32,11 @@ from bot.runner.publishing.description import (
 from bot.runner.publishing.joint_description import read_joined_issues
 from bot.runner.publishing.names import mark_own_title, render_commit_subject, render_pull_title
 from bot.runner.publishing.saved_reports import SavedReport, post_report, save_report
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
-from bot.vocabulary import IssueRef
 
 
 @dataclass(frozen=True, slots=True)

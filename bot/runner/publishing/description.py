@@ -8,11 +8,10 @@ import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.errors import Outage
-from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.pin_arguments import PinTarget
-from bot.features.runs.verdicts.markdown import render_remarks
-from bot.features.runs.verdicts.rule import (
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Language
+from bot.findings.markdown import render_remarks
+from bot.findings.of_commits import (
     JudgedCommit,
     Verdict,
     add_commit,
@@ -20,7 +19,7 @@ from bot.features.runs.verdicts.rule import (
     judge_issue,
     split_checking_commands,
 )
-from bot.features.runs.verdicts.wording import (
+from bot.findings.wording import (
     WordedVerdict,
     word_review,
     word_test_caveat,
@@ -32,6 +31,8 @@ from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
+from bot.runner_api.pins import PinTarget
+from bot.runner_api.runs import RunnerJob
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.text.disarm import disarm_text, disarm_words, quote_disarmed
@@ -42,7 +43,6 @@ from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.plain import truncate_line
 from bot.text.relations import build_grammar_settings
 from bot.text.templates import MessageTemplates, TemplateMacros
-from bot.vocabulary import Language
 
 MAX_PART_LENGTH = 8_000
 """The maximum number of characters in each part of a description.

@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import takewhile
 
+from bot.basics.vocabulary import IssueRef, Language
 from bot.runner.git.program import GitFailed
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.description_edits import edit_description
@@ -19,7 +20,6 @@ from bot.runner.publishing.description import (
 )
 from bot.runner.publishing.saved_reports import SavedReport, locate_report, read_report
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import IssueRef, Language
 
 _TEXTS = MessageTemplates(__file__)
 _SECTION_HEADING = re.compile(r"^# (`.*`)", re.MULTILINE)

@@ -5,14 +5,14 @@ Nothing can mark these as a model's words, and a merge copies them into its mess
 
 import re
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.vocabulary import Language
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import RunnerJob
 from bot.text.disarm import disarm_text, disarm_words
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 MAX_TITLE_LENGTH = 256
 """GitHub's limit."""

@@ -2,14 +2,14 @@
 
 from dataclasses import dataclass
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.vocabulary import IssueRef, Language
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import RunnerJob
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import IssueRef, Language
 
 _TEXTS = MessageTemplates(__file__)
 

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import msgspec
 
-from bot import frozen
-from bot.errors import Outage
-from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.verdicts.rule import Verdict
+from bot.basics import frozen
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef, RepoName
+from bot.findings.of_commits import Verdict
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once
@@ -25,8 +25,8 @@ from bot.runner.publishing.description import (
     render_update_comment,
     update_verdicts,
 )
+from bot.runner_api.runs import RunnerJob
 from bot.system.files import remove_file
-from bot.vocabulary import IssueRef, RepoName
 
 MAX_PUSH_SECONDS = 600
 """A commit that GitHub still lacks this long after its report was saved will not arrive."""

@@ -4,18 +4,18 @@ from contextlib import suppress
 from functools import partial
 
 from bot.api.arguments import MAX_TEXT_LENGTHS
-from bot.errors import Outage
-from bot.features.runs.arguments import RunnerJob
-from bot.features.runs.verdicts.markdown import render_remarks
-from bot.features.runs.verdicts.wording import word_unpublished
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Language
+from bot.findings.markdown import render_remarks
+from bot.findings.wording import word_unpublished
 from bot.record.proof import UnpublishedChange, clean_record
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner_api.runs import RunnerJob
 from bot.text.plain import truncate_line
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
 _MAX_LIST_CHARS = 1_500

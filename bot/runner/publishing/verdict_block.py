@@ -1,12 +1,12 @@
 """Renders an issue's verdict for its pull request, and replaces the one that a description has."""
 
-from bot.features.runs.verdicts.markdown import MAX_VERDICT_CHARS, render_reasons
-from bot.features.runs.verdicts.marks import enclose_verdict, find_unedited_verdict
-from bot.features.runs.verdicts.rule import Verdict
-from bot.features.runs.verdicts.wording import WordedVerdict
+from bot.basics.vocabulary import Language
+from bot.findings.markdown import MAX_VERDICT_CHARS, render_reasons
+from bot.findings.marks import enclose_verdict, find_unedited_verdict
+from bot.findings.of_commits import Verdict
+from bot.findings.wording import WordedVerdict
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 from bot.text.templates import MessageTemplates
-from bot.vocabulary import Language
 
 _TEXTS = MessageTemplates(__file__)
 

@@ -4,8 +4,8 @@ import time
 from dataclasses import replace
 from hashlib import sha256
 
-from bot.errors import UserMistake
-from bot.features.preflight.report import BaseTest, CommandOutcome, CommandResult
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.runner.agents.command_lines import format_whole_command
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
@@ -15,10 +15,10 @@ from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.uncovered_projects import list_uncovered_folders
-from bot.vocabulary import RepoName
 
 SHOWN_FAILURES = 3
 MAX_NAME_CHARACTERS = 200

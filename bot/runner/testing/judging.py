@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, MAX_UNCHECKED_COMMANDS, PassedTests
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
@@ -14,6 +14,7 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import Comparison, compare_runs
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import summarize_comparison
+from bot.runner_api.pins import MAX_UNCHECKED_COMMANDS, PassedTests
 
 BaselineSource = Callable[[], Awaitable[Baseline | None]]
 """Prepares a baseline once it is needed, or gives ``None`` if there is none."""

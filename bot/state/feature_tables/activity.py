@@ -3,11 +3,11 @@
 GitHub's ``updated_at`` tells neither, since every comment and label raises it.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import Instant, IssueId
 
 
 @dataclass(frozen=True, slots=True)

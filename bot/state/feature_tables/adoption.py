@@ -1,12 +1,12 @@
 """The table of the installations where somebody has stopped ecos from writing by itself.
 
-``features/adoption`` writes this table.
+``features/upkeep/adoption`` writes this table.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, InstallationId, RepoId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, InstallationId, RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,11 +1,11 @@
 """The tables of registered agents, with lookups that combine the policy's agents and those added on the terminal."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
 from bot.record.policy import Agent, WorkerSkillProfile
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,9 +1,10 @@
 """The tables of who edited an item's texts, and who approved those texts for agents.
 
-``features/approvals`` writes these tables.
+``features/agents/approvals`` writes these tables.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
@@ -11,7 +12,6 @@ from bot.state.feature_tables.agents import is_registered_bot
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 
 MIN_TIME_FROM_EDIT_TO_APPROVAL = Duration(120_000)
 """An approval that comes sooner than this after somebody else's edit does not count.
@@ -73,7 +73,7 @@ EDITS = FeatureTable("edits", IssueId, tuple[DescriptionEdit, ...])
 APPROVALS = FeatureTable("approvals", IssueId, AgentWorkApproval)
 """The approval of each item. It does not move with a transfer, since the new repository has other maintainers."""
 PLAN_APPROVERS = FeatureTable("plan-approvers", IssueId, Actor)
-"""Who has approved the last split of each plan. ``features/split`` writes it."""
+"""Who has approved the last split of each plan. ``features/agents/split`` writes it."""
 BOT_EDITS = FeatureTable(
     "bot_edits", IssueId, tuple[BotEdit, ...], carried=lambda old, new: tuple(dict.fromkeys((*old, *(new or ()))))
 )

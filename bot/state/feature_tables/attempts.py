@@ -1,19 +1,19 @@
 """The tables of what runners did at each issue, and of how much each agent profile may still use.
 
-``features/runs`` writes the tables.
+``features/agents/runs`` writes the tables.
 """
 
 from collections.abc import Callable
 from enum import StrEnum
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 from bot.record.clients import FAILURES_OF_WORK, AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 
 MICROS_PER_DOLLAR = 1_000_000
 """The number of cost units in a dollar. Costs are whole millionths of a dollar."""

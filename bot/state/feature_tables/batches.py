@@ -1,16 +1,16 @@
 """The table of batches. A *batch* is the issues that one entry of a proposal has given: one in each repository.
 
-``features/split`` writes it.
+``features/agents/split`` writes it.
 """
 
 from collections.abc import Iterator
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 
 MAX_TIME_TO_CLOSE = Duration(5 * 60_000)
 """After this time, an unchanged issue that is still open is left to a person."""

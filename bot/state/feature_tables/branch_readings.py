@@ -1,16 +1,16 @@
 """The table of how far ecos has checked that runners' pull requests still have their issues' work.
 
-``features/runs`` writes the table.
+``features/agents/runs`` writes the table.
 """
 
 from collections import defaultdict
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId
 
 
 @dataclass(frozen=True, slots=True)

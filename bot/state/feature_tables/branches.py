@@ -1,10 +1,10 @@
-"""The table of the head and base branches of pull requests. ``features/branches`` writes it."""
+"""The table of the head and base branches of pull requests. ``features/pulls/branches`` writes it."""
 
+from bot.basics.vocabulary import IssueId, ItemState
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId, ItemState
 
 BRANCHES = FeatureTable("branches", IssueId, Branches)
 """The branches of open pull requests, and of merged ones whose change is not on the default branch."""

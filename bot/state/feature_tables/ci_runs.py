@@ -1,15 +1,18 @@
-"""The table of the newest CI results, with the rule for what a failure is blamed on. ``features/ci`` writes it."""
+"""The table of the newest CI results, with the rule for what a failure is blamed on.
+
+``features/pulls/ci`` writes it.
+"""
 
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
+from bot.basics.vocabulary import FOREVER, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.check_judge import RECENT_PULLS_TO_SAMPLE, CheckOutcome, CheckReport, CheckResult, judge_checks
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, IssueId, RepoId, TextId
 
 CI_RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """For each pull request, the newest run of each workflow, check and status on its newest commit, sorted.

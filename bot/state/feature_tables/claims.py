@@ -1,20 +1,20 @@
 """The tables of who works on an issue: claims, assignees and labels, and expired claims.
 
-``features/claims`` writes these tables. Roll-ups and imports read them too.
+``features/agents/claims`` writes these tables. Roll-ups and imports read them too.
 """
 
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Duration, Index, Instant, IssueId, ItemState, Permission, Relation, TextId, UserId
 from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.vocabulary import Duration, Index, Instant, IssueId, ItemState, Permission, Relation, TextId, UserId
 
 MAX_EXPIRED_CLAIMS = 3
 """Once this many claims on an issue have expired, the issue waits for a person."""

@@ -3,10 +3,10 @@
 It keeps commands from running again if both a webhook and a poll bring the same text.
 """
 
+from bot.basics.vocabulary import CommentId, Index, IssueId
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, Index, IssueId
 
 MAX_TEXTS_PER_ITEM = 50
 """How many texts whose commands have run are remembered for one item."""

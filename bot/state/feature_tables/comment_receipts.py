@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Index, IssueId
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, Index, IssueId
 
 _RESULTS = (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
 _HELD_UP = (

@@ -1,17 +1,17 @@
 """The table of the commits that runners have pushed for each issue, kept for the review.
 
-``features/runs`` writes the table.
+``features/agents/runs`` writes the table.
 """
 
 from collections.abc import Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, RepoId, TextId
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
 from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,13 +1,13 @@
-"""The tables of the issues that people have dropped. ``features/runs/drops`` writes them."""
+"""The tables of the issues that people have dropped. ``features/agents/runs/drops`` writes them."""
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId, ItemKind, ItemState
 
 
 class DropStage(StrEnum):

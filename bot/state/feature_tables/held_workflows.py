@@ -1,11 +1,14 @@
-"""The table of finished work that is not pushed yet, since it changes a workflow. ``features/runs`` writes it."""
+"""The table of finished work that is not pushed yet, since it changes a workflow.
 
-from bot.frozen import dataclass
+``features/agents/runs`` writes it.
+"""
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, ItemState, TextId
 from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.repairs import list_repair_causes
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId, ItemState, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,12 +1,12 @@
-"""The table of the jobs that hold up a pull request, and that no runner takes. ``features/runs`` writes it."""
+"""The table of the jobs that hold up a pull request, and that no runner takes. ``features/agents/runs`` writes it."""
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, find_merge_request
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId
 
 WAITS_FOR_OTHER_PULLS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING, MergeCause.QUEUED)
 

@@ -1,16 +1,16 @@
 """The tables of joint runs, in which a plan's issues share one branch and one pull request in each repository.
 
-``features/runs`` writes these tables.
+``features/agents/runs`` writes these tables.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
 from bot.state.table_index import TableIndex
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 
 
 @dataclass(frozen=True, slots=True)

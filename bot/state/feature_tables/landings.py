@@ -1,14 +1,17 @@
-"""The table of recent merges into default branches, and of what they did there. ``features/merging`` writes it."""
+"""The table of recent merges into default branches, and of what they did there.
+
+``features/pulls/merging`` writes it.
+"""
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, ItemState
 
 
 class BranchHealth(StrEnum):

@@ -3,10 +3,10 @@
 It keeps an older command that is read later from undoing a newer one.
 """
 
+from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.record.fact import CommandSetOrUndidSomething
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, RepoId
 
 MAX_MATTERS_PER_ITEM = 20
 """The maximum number of matters for which the last command is remembered at one item."""

@@ -1,16 +1,16 @@
 """The tables of the tests that runners do right before a merge, and of the runners that offer them.
 
-``features/runs`` writes them.
+``features/agents/runs`` writes them.
 """
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestOffer
 from bot.record.pins import PinTrial
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, IssueId, RepoId, TextId
 
 MAX_TESTS_PER_PULL = 10
 

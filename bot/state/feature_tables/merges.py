@@ -1,16 +1,16 @@
-"""The table of people's requests that ecos merge pull requests. ``features/merging`` writes it."""
+"""The table of people's requests that ecos merge pull requests. ``features/pulls/merging`` writes it."""
 
 from collections.abc import Mapping
 from enum import StrEnum
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinTrial
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
 from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, PinKind, RepoId
 
 ALREADY_READY = Instant(1)
 """The ``ready_at`` of a pull request that was no draft when its merge was requested."""

@@ -1,8 +1,8 @@
 """Tracks how much language models have used on one day. The crews of all features share one daily budget."""
 
+from bot.basics.vocabulary import DAY, Instant
 from bot.record.draft import ModelUsage
 from bot.state.model import State
-from bot.vocabulary import DAY, Instant
 
 
 def get_model_usage_today(state: State, now: Instant) -> ModelUsage:

@@ -1,13 +1,13 @@
 """The table of the pushes that runners have begun, and for which they have reported no pull request yet.
 
-``features/runs`` writes the table.
+``features/agents/runs`` writes the table.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, IssueId
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, IssueId
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,13 +3,13 @@
 A trial is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
 """
 
+from bot.basics.vocabulary import IssueId, ItemState, PinStage
 from bot.record.pins import PinTrial
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins, list_unmoved_pins
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemState, PinStage
 
 _STAGES_WITH_TRIAL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)
 MAX_FAILURES_PER_HEADS = 2

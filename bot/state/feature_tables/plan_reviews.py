@@ -1,14 +1,14 @@
 """The table of the reviews that hold all pull requests of a joint run against its plan.
 
-``features/runs`` writes the table. No decision about a merge may read it.
+``features/agents/runs`` writes the table. No decision about a merge may read it.
 """
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, RepoId, TextId
 from bot.state.feature_tables.attempts import Usage
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId, RepoId, TextId
 
 PullHeads = tuple[tuple[IssueId, str], ...]
 """Pull requests, each with its head commit, sorted."""

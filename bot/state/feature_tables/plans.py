@@ -5,13 +5,13 @@ Features register these tables.
 
 from functools import partial
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.record.fact import PlanEntriesParsed, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,17 +2,17 @@
 
 A sibling *stands in* if the tests used its code in place of the version that the commit pins. Such a pull
 request must have that pin moved, and pass without the stand-in, before it is merged.
-``features/runs`` writes the table.
+``features/agents/runs`` writes the table.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
 from bot.record.pins import KeptPin
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, find_merge_request, is_awaiting_merge
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
 
 MAX_RESULTS_PER_PULL = 200
 

@@ -1,10 +1,10 @@
-"""The table of the issues whose work was taken out of a runner's pull request. ``features/runs`` writes it."""
+"""The table of the issues whose work was taken out of a runner's pull request. ``features/agents/runs`` writes it."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId
 
 
 @dataclass(frozen=True, slots=True)

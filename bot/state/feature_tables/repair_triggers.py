@@ -1,8 +1,8 @@
 """Defines what an attempt and its commit keep of the causes of a repair, which the repair state soon forgets."""
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Instant, TextId
 from bot.record.text import Span
-from bot.vocabulary import CommentId, Instant, TextId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,13 +1,14 @@
 """The table of the repairs of agents' pull requests, with the rules for which ones need repair.
 
-``features/claims/repairs`` writes the table.
+``features/agents/repairs`` writes the table.
 """
 
 from enum import StrEnum
 from sys import maxsize
 from typing import NamedTuple
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, TextId, UserId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
 from bot.record.text import Span
@@ -25,7 +26,6 @@ from bot.state.feature_tables.joint_runs import (
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, TextId, UserId
 
 MAX_FAILED_REPAIRS = 3
 """After this many failed repairs, a pull request waits until a person asks for another repair."""

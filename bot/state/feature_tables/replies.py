@@ -2,12 +2,12 @@
 
 from typing import NamedTuple
 
+from bot.basics.vocabulary import IssueId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS
 from bot.state.model import State
-from bot.vocabulary import IssueId
 
 
 class AgentReply(NamedTuple):

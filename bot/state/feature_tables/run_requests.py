@@ -1,12 +1,13 @@
 """The table of the issues on which a person has asked an agent to work.
 
-``features/runs`` writes it. So do ``features/plan_files`` for a sentence that needs no plan, and ``features/split``
-for a script.
+``features/agents/runs`` writes it. So do ``features/agents/plan_files`` for a sentence that needs no plan, and
+``features/agents/split`` for a script.
 """
 
 from functools import lru_cache
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.attempts import are_in_one_chain
@@ -14,7 +15,6 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.skills import hash_label_as_skill
-from bot.vocabulary import Instant, IssueId
 
 _get_cached_label_digest = lru_cache(maxsize=1)(hash_label_as_skill)
 

@@ -1,18 +1,18 @@
 """The table of what the log records about sessions, in which agents and people share notes on an issue.
 
-``features/sessions`` writes this table. ``bot/features/sessions/yjs`` has the documents of the sessions.
+``features/agents/sessions`` writes this table. ``bot/features/agents/sessions/yjs`` has the documents of the sessions.
 """
 
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 
 SESSION_OPEN_DURATION = Duration(90 * DAY)
 """How long a session stays open before it closes automatically."""

@@ -1,9 +1,9 @@
 """Determines until when ecos must write nothing in a thread, according to the tables that features register."""
 
-from bot.registry import Registry
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import Instant, IssueId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId
 
 SILENCE_TABLES = Registry[FeatureTable[IssueId, Instant]]()
 """The feature tables that can silence a thread. Each maps an item to the time at which the silence ends."""

@@ -1,16 +1,16 @@
 """The tables of whether this installation of ecos stands back, and leaves writing on GitHub to another one.
 
-``features/standing_back`` writes these tables.
+``features/upkeep/standing_back`` writes these tables.
 """
 
-from bot.errors import UserMistake
-from bot.frozen import dataclass
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId
 from bot.record.action import ActionId, Actions, DesiredStateAction, React, Reaction, Reply
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
-from bot.vocabulary import CommentId, Index, Instant, IssueId
 
 STANDING_BACK_MESSAGE = (
     "another installation of ecos writes with the same account, so this one writes nothing on GitHub and gives "

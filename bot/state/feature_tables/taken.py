@@ -1,5 +1,6 @@
 """Says who has taken an issue, from its claim, its assignees and the pull request that closes it."""
 
+from bot.basics.vocabulary import IssueId, ItemState
 from bot.state.feature_tables.claims import (
     CLAIMS,
     EXPIRED_CLAIM_COUNTS,
@@ -12,7 +13,6 @@ from bot.state.feature_tables.claims import (
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.feature_tables.repairs import name_pull_maker
 from bot.state.model import State
-from bot.vocabulary import IssueId, ItemState
 
 
 def find_taken_reason(item: IssueId, state: State) -> TakenReason | None:

@@ -8,10 +8,10 @@ import re
 from collections import defaultdict
 from collections.abc import Container, Iterable
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import PinKind, RepoId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import PinKind, RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,10 +1,10 @@
-"""The table of the dependencies that a pull request need not wait for. ``features/checks`` writes it."""
+"""The table of the dependencies that a pull request need not wait for. ``features/pulls/checks`` writes it."""
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Instant, IssueId, TextId
 from bot.record.link import Provenance
 from bot.record.text import Span
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)

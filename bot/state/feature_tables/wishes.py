@@ -1,8 +1,9 @@
-"""The table of what people wish for plans that agents work on. ``features/split/wishes`` moves each wish on."""
+"""The table of what people wish for plans that agents work on. ``features/agents/split/wishes`` moves each wish on."""
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
 from bot.record.draft import CrewFault
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
@@ -10,7 +11,6 @@ from bot.record.text import Span
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
 
 
 class WishStage(StrEnum):

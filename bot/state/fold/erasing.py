@@ -6,6 +6,7 @@ undone.
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import Index, IssueId, Visibility
 from bot.record.fact import (
     DELETED_TEXT_TIME,
     Fact,
@@ -21,7 +22,6 @@ from bot.record.payload import TextsErased
 from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.model import State
 from bot.state.pending import DueErasure, WaitingCause
-from bot.vocabulary import Index, IssueId, Visibility
 
 _TEXT_REMOVING_FACTS = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
 """The types of fact that remove texts. ``LinkEvidenceStated`` for a deleted comment does so too."""

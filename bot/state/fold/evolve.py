@@ -12,8 +12,9 @@ from typing import Any, assert_never
 
 from immutables import Map
 
-from bot.errors import BrokenInvariant
-from bot.frozen import replace
+from bot.basics.errors import BrokenInvariant
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, RepoId
 from bot.record import codec
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead
 from bot.record.entry import CommittedEntry, Entry, EntryRow
@@ -51,7 +52,6 @@ from bot.state import deliveries, graph, keys
 from bot.state.fold import erasing, facts, outbox, repository_history
 from bot.state.model import State
 from bot.state.pending import WaitingCause
-from bot.vocabulary import Index, Instant, RepoId
 
 FOLD_VERSION = 13
 """The version of the fold's rules. Snapshots of another version are not used.

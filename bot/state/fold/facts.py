@@ -6,7 +6,9 @@ The facts of a feature have their rows in that feature's folder.
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.fact import (
     CommandSetOrUndidSomething,
     CommandsHandled,
@@ -27,14 +29,12 @@ from bot.record.fact import (
     TerminalCommandAnswered,
 )
 from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
-from bot.registry import Registry, cache_until_registries_change
 from bot.state import deliveries, graph, imports, keys, reachability, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
 from bot.state.fold import repository_history, transfers
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import MistakenCommands
-from bot.vocabulary import Index, Instant, IssueId, ItemState
 
 MAX_MISTAKEN_COMMENTS = 50
 """How many comments with mistaken commands are remembered at one item."""

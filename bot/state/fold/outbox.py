@@ -6,7 +6,8 @@ been started.
 
 from collections.abc import Iterable
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 from bot.record.action import (
     Action,
     ActionId,
@@ -27,7 +28,6 @@ from bot.state.fold.receipts import get_receipt_handlers
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import State
 from bot.state.pending import PendingAction, PostedReply, WrittenAspect, is_recent
-from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 
 REPLY_BUDGET_WINDOW = HOUR
 """How long a reply counts against its thread's budget."""

@@ -6,13 +6,13 @@ For the effects of refreshes, see ``bot/state/maintained_aspects.py``.
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.vocabulary import Index, Instant
 from bot.record.action import Action
 from bot.record.payload import Done
-from bot.registry import Registry, cache_until_registries_change
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.vocabulary import Index, Instant
 
 ActionT = TypeVar("ActionT", bound=Action)
 

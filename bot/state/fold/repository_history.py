@@ -4,13 +4,13 @@ Links from texts are found again when the texts are read again. Commands about l
 texts, so their effects are retained. All of this data is bounded.
 """
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, RepoId, RepoName, TextId
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.policy import Policy
 from bot.state import graph
 from bot.state.model import LinkRecord, State
-from bot.vocabulary import Index, RepoId, RepoName, TextId
 
 MAX_FORMER_NAMES = 16
 """How many former names of one repository are kept."""

@@ -6,12 +6,12 @@ their readers may not know of that repository.
 
 from operator import attrgetter
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, IssueId, RepoId, Visibility
 from bot.record.link import Link, Origin
 from bot.state import graph, tables
 from bot.state.model import LinkRecord, Proof, State, Statement
 from bot.state.pending import TRANSFERRED_REPLIES_ID, PostedReply
-from bot.vocabulary import Index, IssueId, RepoId, Visibility
 
 MAX_REMEMBERED_TRANSFERS = 5_000
 """The maximum number of transferred items that can still be found by their old numbers."""

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 import httpx
 from apprise import Apprise, NotifyFormat
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.system.network.authorities import find_authority_variable
 from bot.system.network.libraries import configure_libraries
 from bot.system.network.messages import Request

@@ -9,7 +9,7 @@ from pathlib import Path
 import certifi
 import truststore
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 
 CERT_FILE_VARIABLE = "SSL_CERT_FILE"
 CERT_FOLDER_VARIABLE = "SSL_CERT_DIR"

@@ -7,7 +7,7 @@ from urllib.request import getproxies
 import httpx
 import truststore
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.system.network.authorities import find_authority_variable, load_ssl_context
 from bot.system.network.failures import explain_connection_error
 from bot.system.network.proxies import find_proxy, is_exempt_from_proxy, read_proxy

@@ -9,7 +9,7 @@ from urllib.request import getproxies, proxy_bypass
 
 import httpx
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 
 LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
 _PROXY_SCHEMES = ("http", "https", "socks5", "socks5h")

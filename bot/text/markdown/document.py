@@ -9,7 +9,7 @@ import re
 from bisect import bisect_right
 from enum import Enum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.inline import InlineKind
 

@@ -16,7 +16,7 @@ from markdown_it.rules_inline import StateInline, autolink, backtick, entity, es
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 InlineRule = Callable[[StateInline, bool], bool]

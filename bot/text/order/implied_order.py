@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument

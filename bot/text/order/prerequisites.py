@@ -6,7 +6,7 @@ It accounts for every word in a table's column of dependencies, and for unknown 
 import re
 from collections.abc import Sequence
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from itertools import groupby
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine

@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.headings import HeadingTopic
 from bot.text.lazy_pattern import compile_lazily

@@ -5,7 +5,7 @@ People write them by hand, and often not as valid YAML. So it reads only ``key: 
 
 import re
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 _FRONT_MATTER_BLOCK = compile_lazily(

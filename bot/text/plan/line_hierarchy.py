@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.headings import HeadingTopic
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine

@@ -6,7 +6,7 @@ readers may not see.
 
 import re
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import BlockStructure, find_line_number, normalize_newlines
 

@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 from functools import lru_cache
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.text.headings import MAX_LABEL_CHARS, HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns

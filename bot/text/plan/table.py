@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.headings import MAX_LABEL_CHARS
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine

@@ -9,7 +9,8 @@ functions are pure and bounded: they read only nearby words.
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Relation
 from bot.text.phrases import (
     AMBIGUOUS_PHRASES,
     CREDIT_PHRASES,
@@ -46,7 +47,6 @@ from bot.text.sentences.word_lists import (
     UNTIL_WORDS,
     VERBS,
 )
-from bot.vocabulary import Relation
 
 MAX_CONTEXT_WORDS = 40
 """The number of words that are read on either side of the items."""

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from itertools import pairwise, takewhile
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from bot.basics.vocabulary import Relation
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
 from bot.text.sentences import sentence_patterns
@@ -19,7 +20,6 @@ from bot.text.sentences.word_lists import (
     SENTENCE_ENDS,
     make_word_set,
 )
-from bot.vocabulary import Relation
 
 MAX_LABEL_WORDS = 40
 _IGNORED_PUNCTUATION = LABEL_SEPARATORS | QUOTES | {NEW_LINE}

@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Relation
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
@@ -23,7 +24,6 @@ from bot.text.sentences.word_lists import (
     RETRACTION_WORDS,
     WAITING_WORDS,
 )
-from bot.vocabulary import Relation
 
 MAX_LIST_LABEL_CHARS = 120
 """The maximum length, in code points, of a line that can be a label."""

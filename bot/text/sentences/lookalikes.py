@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import (

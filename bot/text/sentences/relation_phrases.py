@@ -2,7 +2,8 @@
 
 from collections.abc import Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_DEPENDS_ON, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
@@ -26,7 +27,6 @@ from bot.text.sentences.word_lists import (
     VERBS,
     make_word_set,
 )
-from bot.vocabulary import Relation
 
 _MAX_NOUN_PHRASE_WORDS = 9
 _ONE_OF_PHRASES = frozenset(("one of", "un de", "une de", "un des", "une des"))

@@ -9,6 +9,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import (
     MAX_PHRASE_WORDS,
@@ -34,7 +35,6 @@ from bot.text.sentences.word_lists import (
     PREPOSITIONS,
     make_word_set,
 )
-from bot.vocabulary import Relation
 
 
 class SentencePatternMatch(NamedTuple):

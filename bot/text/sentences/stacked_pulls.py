@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from bot.basics.vocabulary import Relation
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
@@ -15,7 +16,6 @@ from bot.text.mentions import MentionInLine
 from bot.text.relations import DirectedRelation
 from bot.text.sentences.clauses import StatedRelation
 from bot.text.sentences.groups import LineWithItemGroups
-from bot.vocabulary import Relation
 
 MAX_STACK_ENTRIES = 200
 """The greatest number of entries that a list may have and still be read as a stack."""

@@ -5,7 +5,8 @@ text above it.
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Relation
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mention_roles import MentionRole, classify_mention_role
@@ -18,7 +19,6 @@ from bot.text.sentences.lookalikes import ReferenceLikeness
 from bot.text.sentences.parents import find_item_marked_as_parent
 from bot.text.sentences.trailers import DependencyTrailer
 from bot.text.sentences.word_lists import ITEM_KINDS, NEGATIONS, NON_DEPENDENCY_WORDS, make_word_set
-from bot.vocabulary import Relation
 
 _MAX_WORDS_BEFORE_ITEM = 14
 """The greatest number of words that a list entry may have before its item."""

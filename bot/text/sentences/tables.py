@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import VisibleLine
 from bot.text.phrases import MEANS_CONTAINS

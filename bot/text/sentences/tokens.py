@@ -6,7 +6,7 @@ import unicodedata
 from collections.abc import Container, Sequence
 from enum import Enum
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import strip_accents
 

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine

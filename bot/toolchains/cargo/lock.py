@@ -4,7 +4,7 @@ import hashlib
 import re
 from urllib.parse import unquote
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.toolchain import ResolvedPackage
 from bot.toolchains.unchecked import as_list, as_table, get_text, omit_keys, parse_toml

@@ -5,7 +5,7 @@ from collections.abc import Collection, MutableMapping
 from copy import deepcopy
 from typing import Any
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.cargo.versions import raise_lower_bound
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.toml_writing import format_toml, make_toml_string, parse_toml_with_layout

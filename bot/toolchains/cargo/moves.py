@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import PurePosixPath
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.cargo.draft import draft_lock
 from bot.toolchains.cargo.lock import LOCK_FILE, list_entries
 from bot.toolchains.cargo.manifest import MANIFEST, Declaration, add_patch, move_declaration
@@ -14,7 +15,6 @@ from bot.toolchains.project_command import Command
 from bot.toolchains.tags import VERSION_PATTERN
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, MoveTarget, PinMove, ProjectFiles
 from bot.toolchains.unchecked import get_text
-from bot.vocabulary import PinKind
 
 GIT_VARIABLES = {"CARGO_NET_GIT_FETCH_WITH_CLI": "true"}
 _DEFAULT_REGISTRY = "crates-io"

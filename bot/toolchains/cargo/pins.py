@@ -4,13 +4,13 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.cargo.lock import list_direct_entries, list_entries
 from bot.toolchains.cargo.manifest import Declaration
 from bot.toolchains.cargo.versions import read_lower_bound
 from bot.toolchains.cargo.workspace import Crate, map_crates
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.toolchain import Library, Pin
-from bot.vocabulary import PinKind
 
 ROW_NAME = "cargo"
 _NAME_PATTERN = re.compile(r"\w[\w-]*", re.ASCII)

@@ -3,7 +3,7 @@
 import posixpath
 from dataclasses import replace
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.cargo.manifest import MANIFEST, Declaration, list_declarations
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml

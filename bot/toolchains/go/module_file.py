@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterator
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.toolchains.toolchain import ResolvedPackage
 
 _WORD_PATTERN = re.compile(r'//.*|"(?:[^"\\]|\\.)*"|`[^`]*`|[()]|(?:[^\s()/]|/(?!/))+')

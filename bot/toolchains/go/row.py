@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from pathlib import PurePath
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.go.link_sources import refuse_lost_sources
@@ -42,7 +43,6 @@ from bot.toolchains.toolchain import (
     ResolvedPackage,
     Toolchain,
 )
-from bot.vocabulary import PinKind
 
 _CHECKSUM_FILES = (CHECKSUM_FILE, "go.work.sum")
 _MODULE_PATTERN = re.compile(r"[a-z0-9][\w.~-]*(?:/[\w.~-]+)*", re.ASCII)

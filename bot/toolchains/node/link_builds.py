@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.node.link_sources import read_all_members
 from bot.toolchains.node.package_json import list_dependencies, read_manifest
 from bot.toolchains.toolchain import StandIn

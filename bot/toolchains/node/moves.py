@@ -5,7 +5,8 @@ import posixpath
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
 from bot.toolchains.node.package_json import MANIFEST, SECTIONS, format_json, parse_json, read_manifest
@@ -29,7 +30,6 @@ from bot.toolchains.toolchain import (
     locate_build,
 )
 from bot.toolchains.unchecked import Table, as_table, get_text
-from bot.vocabulary import PinKind
 
 _FOLDER = f"{MOVE_FOLDER}/node"
 _SCRIPT = f"{_FOLDER}/move.cjs"

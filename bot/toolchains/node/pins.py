@@ -3,6 +3,7 @@
 import posixpath
 from collections.abc import Sequence
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.node.package_json import (
     MANIFEST,
@@ -16,7 +17,6 @@ from bot.toolchains.node.pnpm_settings import read_settings, resolve_catalogs
 from bot.toolchains.node.specifiers import is_range, parse_git_specifier, read_folder, read_lowest_version, read_ref
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.toolchains.unchecked import as_table, get_text, omit_keys
-from bot.vocabulary import PinKind
 
 _FOLDERS_OF_SAMPLES = {"node_modules", "vendor", "test", "tests", "__tests__", "fixtures", "__fixtures__", "examples"}
 

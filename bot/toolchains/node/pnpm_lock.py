@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection
 
 import yaml
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.node.allowed_builds import split_key
 from bot.toolchains.node.downloads import add_digest, identify_download, is_from_git, rename_package
 from bot.toolchains.node.package_json import SECTIONS, moves_only_in_groups

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.node.allowed_builds import split_key
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
@@ -48,7 +49,6 @@ from bot.toolchains.node.specifiers import (
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import MoveRequest, PinMove, ProjectFiles
 from bot.toolchains.unchecked import get_text, parse_yaml
-from bot.vocabulary import PinKind
 
 _OPTIONS = ("--lockfile-only", "--ignore-scripts")
 _PRUNING_PATTERN = re.compile(r"^ *(?:(?:cleanupUnusedCatalogs|catalogPrune): true|unused: prune)\b", re.MULTILINE)

@@ -4,7 +4,7 @@ import posixpath
 import re
 from collections.abc import Collection, Mapping
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.manifest_edits import changes_only_requirements
 from bot.toolchains.python.requirements import (

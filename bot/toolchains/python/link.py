@@ -5,13 +5,13 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict
 from itertools import pairwise
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.link_sources import SourcePlan, list_index_options, list_new_build_requirements, plan_sources
 from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.sources import ALL_PACKAGES, may_lose_any
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
-from bot.vocabulary import PinKind
 
 _FOLDER = f"{LINKS_FOLDER}/python"
 

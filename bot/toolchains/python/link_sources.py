@@ -4,7 +4,8 @@ import posixpath
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import PureWindowsPath
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.python.build_requirements import list_unusual_build_requirements
 from bot.toolchains.python.named_sources import list_named_sources
 from bot.toolchains.python.pins import find_released_packages, list_passed_requirements
@@ -12,7 +13,6 @@ from bot.toolchains.python.requirements import GIT_REF_KEYS, Requirement, normal
 from bot.toolchains.sources import Source
 from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
-from bot.vocabulary import PinKind
 
 
 @dataclass(slots=True)

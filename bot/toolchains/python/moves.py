@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import pairwise
 from pathlib import PurePath
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.exports import Export
 from bot.toolchains.python.manifest_edits import differs_by_environment, rewrite_requirements
@@ -20,7 +21,6 @@ from bot.toolchains.python.version_ranges import (
 )
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveTarget, PinMove, locate_build
 from bot.toolchains.unchecked import as_table, get_text, parse_toml
-from bot.vocabulary import PinKind
 
 GIT_VARIABLES = {"UV_NO_GITHUB_FAST_PATH": "1"}
 """Without these, uv asks GitHub's API for a branch's commit and manifest, and so misses the copy that git reads."""

@@ -4,6 +4,7 @@ import posixpath
 import re
 from collections.abc import Collection, Mapping, Sequence
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.python.requirements import (
     Requirement,
@@ -16,7 +17,6 @@ from bot.toolchains.python.requirements import (
 from bot.toolchains.python.version_ranges import find_lower_bound
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.toolchains.unchecked import as_list, as_table, parse_toml
-from bot.vocabulary import PinKind
 
 _PACKAGE_MANIFESTS = ("pyproject.toml", "setup.py", "setup.cfg")
 _FOREIGN_FOLDER = re.compile(

@@ -11,7 +11,7 @@ from urllib.parse import parse_qs
 
 from packaging.version import InvalidVersion, Version
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 

@@ -3,6 +3,7 @@
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import is_commit_id
@@ -40,7 +41,6 @@ from bot.toolchains.toolchain import (
     Toolchain,
 )
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
-from bot.vocabulary import PinKind
 
 
 class Uv(Toolchain):

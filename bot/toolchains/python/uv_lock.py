@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from urllib.parse import parse_qs, unquote
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.requirements import (
     GIT_REF_KEYS,

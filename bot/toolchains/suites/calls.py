@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.suites.change import FileRole
 
 WRAPPERS = {

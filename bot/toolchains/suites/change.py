@@ -4,7 +4,7 @@ import codecs
 from collections.abc import Collection, Sequence
 from enum import Enum, auto
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.toolchains.project_command import ProjectCommand
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import BinaryIO
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import Call, Step
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole

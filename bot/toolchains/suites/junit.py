@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from typing import BinaryIO, NoReturn
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 
 _MAX_DEPTH = 100

@@ -2,7 +2,7 @@
 
 import re
 
-from bot.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, RunCounts
 
 _POINT = re.compile(r"( *)(not )?ok(?: (\d+))?(?:(?: -)? (?! )(.*))?")

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.go.row import Go
 from bot.toolchains.go.workspace import MANIFEST, is_module_of, read_file
 from bot.toolchains.lock_files import is_lock_file
@@ -17,7 +18,6 @@ from bot.toolchains.python.requirements import is_project_manifest
 from bot.toolchains.table import find_pins, is_manifest
 from bot.toolchains.toolchain import Library, Pin, ProjectFiles
 from bot.toolchains.uses.words import hash_words
-from bot.vocabulary import PinKind
 
 _INDIRECT_PATTERN = re.compile(
     r"""^.*//[ ]indirect.*

@@ -3,11 +3,11 @@
 Pure: no clock, no random numbers. It never raises anything but ``Malformed``, whatever the bytes.
 """
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import DeliveryId
 from bot.record.inbound import Inbound
 from bot.record.policy import RepositoryCandidate
 from bot.record.text import Text
-from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import decode_action, decode_payload
 from bot.webhooks.translate.shapes import Malformed, RepositoryEnvelope
 from bot.webhooks.translate.table import EVENTS, find_translator

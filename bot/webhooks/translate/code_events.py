@@ -5,7 +5,8 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant, IssueId
 from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, find_run_of_job, hash_name, is_own_check
 from bot.github.objects import GitHubCommit, GitHubShape, Id, Sha, to_instant
 from bot.record.inbound import (
@@ -19,7 +20,6 @@ from bot.record.inbound import (
 from bot.record.policy import CONFIG_FILE_PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
-from bot.vocabulary import Instant, IssueId
 from bot.webhooks.translate.shapes import PullOfCommit, RepositoryEnvelope, RepositoryWithDefaultBranch
 from bot.webhooks.translate.text_collector import TextCollector
 

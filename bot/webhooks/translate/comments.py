@@ -1,13 +1,13 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
-from bot.frozen import dataclass, replace
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import CommentId, IssueId, ItemKind
 from bot.github.objects import Comment, GitHubItem, parse_review_verdict, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound, ReviewDismissed
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED_REASONS
-from bot.vocabulary import CommentId, IssueId, ItemKind
 from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
 from bot.webhooks.translate.text_collector import TextCollector
 

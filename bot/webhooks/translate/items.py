@@ -1,12 +1,12 @@
 """Translates the webhooks about issues and pull requests themselves."""
 
+from bot.basics.vocabulary import IssueId, ItemKind, TextId
 from bot.github.objects import BranchRepository, GitHubItem, GitHubRepository, IssueWithLabels, to_actor
 from bot.record.inbound import Inbound, ItemChange, ItemDeleted, ItemTransferred, ItemWritten, RepositorySnapshot
 from bot.record.snapshots import Marks
 from bot.record.text import Place
 from bot.text.section import strip_sections
 from bot.text.skills import hash_exact_label_name
-from bot.vocabulary import IssueId, ItemKind, TextId
 from bot.webhooks.translate.shapes import IssueEvent, ItemChanges, PullRequestEvent
 from bot.webhooks.translate.text_collector import TextCollector
 

@@ -7,7 +7,7 @@ from datetime import datetime
 
 import msgspec
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.github.objects import (
     BranchRepository,
     Comment,

@@ -8,6 +8,7 @@ from typing import Any
 
 import msgspec
 
+from bot.basics.vocabulary import InstallationId, Relation, RepoId
 from bot.github.objects import GitHubItem, GitHubRepository, to_actor
 from bot.record.inbound import (
     Inbound,
@@ -20,7 +21,6 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.link import Link
-from bot.vocabulary import InstallationId, Relation, RepoId
 from bot.webhooks.translate.code_events import CODE_EVENT_TRANSLATORS
 from bot.webhooks.translate.comments import (
     translate_comment_deleted,

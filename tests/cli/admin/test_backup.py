@@ -8,7 +8,7 @@ import pytest
 
 from bot.cli.orchestrate.folder import create_group
 from bot.config.folder import get_own_writes_path, get_sessions_path
-from bot.features.sessions.yjs.store import EditStore
+from bot.features.agents.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA, OwnWriteJournal
 from bot.messaging.database import LazyDatabase
 from bot.system.private_files import write_private_file

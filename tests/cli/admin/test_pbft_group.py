@@ -8,7 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.cli.main import main
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.pbft import filter_replica_environment
@@ -17,11 +19,9 @@ from bot.cluster.untrusted.founding import enrol_ledger
 from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path, get_sessions_path
 from bot.config.pbft import PbftFile
 from bot.config.variables import VARIABLES
-from bot.errors import Misconfigured
 from bot.log.history import Change, LogSlot
 from bot.log.port import TERM_STARTED
 from bot.log.reader import LedgerReader
-from bot.vocabulary import Index, Instant, Term
 from tests.cli.admin.pbft_group_harness import read_pbft_member_file
 from tests.cli.living import build_bot_environment
 from tests.cluster.group.bots import find_free_address

@@ -10,12 +10,12 @@ import httpx
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
+from bot.app.lifecycle import run_replica
 from bot.cli.admin.group_init import init_pbft_group, parse_seat
 from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.settings import read_settings
-from bot.replica_lifecycle import run_replica
 from tests.cli.admin.pbft_group_harness import read_pbft_member_file
 from tests.cli.admin.proofs_of_lies_harness import store_conflicting_votes
 from tests.cli.living import LONG_TIMEOUTS, open_live_sandbox

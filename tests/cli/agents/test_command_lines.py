@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.errors import UserMistake
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
-from bot.errors import UserMistake
 from bot.runner.agents.command_lines import format_whole_command, parse_command_lines
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import DEMO_CONFIG_VARIABLE, load_profile

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import DAY
 from bot.cli.agents.run_control import _describe_run_state, _render_profile
-from bot.features.runs.arguments import List, RunRow
 from bot.record.clients import AgentAttemptEnding
-from bot.vocabulary import DAY
-from tests.features.runs.run_harness import PROFILE, RunHarness
+from bot.runner_api.runs import List, RunRow
+from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 
 @pytest.mark.parametrize(

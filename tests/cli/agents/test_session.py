@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.lifecycle import Running
 from bot.cli.agents.session import render_session
 from bot.cli.main import main
-from bot.replica_lifecycle import Running
 from tests.cli.conftest import Output
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import AttemptId, DeliveryId, Index, Instant
 from bot.cli.checkup import registration
 from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries
 from bot.cli.checkup.finding import DoctorFinding, FindingStatus
@@ -20,7 +21,6 @@ from bot.github.app_permissions import EFFECT_IF_MISSING, EVENTS, PERMISSIONS
 from bot.github.registration import APP_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, WEBHOOK_CONFIG_PATH
 from bot.record.payload import DeliveryMissed
 from bot.state.model import State
-from bot.vocabulary import AttemptId, DeliveryId, Index, Instant
 
 NOW = Instant(1_772_442_000_000)
 Bodies = dict[str, Any]

@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import DAY, Instant
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
 from bot.cli.checkup.finding import FindingStatus
 from bot.record.draft import ModelUsage
 from bot.state.model import State
-from bot.vocabulary import DAY, Instant
 
 NOW = Instant(20_000 * DAY + 5)
 MODEL = "openai/small"

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import DAY, Index, Instant
 from bot.cli.checkup.runtime import check_background_tasks, check_clock_jump, check_runtime
 from bot.config.folder import get_ledger_path
 from bot.log import snapshots
 from bot.log.history import Change
 from bot.log.ledger import Ledger
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Index, Instant
 from tests.cli.living import open_live_sandbox
 from tests.end_to_end.process import ecos
 from tests.end_to_end.wrong_clock_harness import YEAR, Clock, bot

@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import DAY, InstallationId, Instant
 from bot.cli.checkup import deliveries, gates, machine
 from bot.cli.doctor import command as doctor
 from bot.cli.main import main
@@ -23,7 +24,6 @@ from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork
 from bot.state.backlog import BacklogKind
 from bot.state.model import State
-from bot.vocabulary import DAY, InstallationId, Instant
 from tests.cli.conftest import Ecos
 from tests.cli.living import WAZAA
 from tests.lab.sandbox.client import APP_ID

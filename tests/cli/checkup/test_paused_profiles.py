@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.features.runs import arguments as runs
-from tests.features.runs.run_harness import PROFILE, RunHarness
+from bot.runner_api import runs
+from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 pytestmark = pytest.mark.slow
 

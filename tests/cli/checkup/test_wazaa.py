@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import ReplicaId
 from bot.cli.admin.group_init import parse_seat
 from bot.cli.checkup.design.model import SOURCE_BY_RULE
 from bot.cli.checkup.design.work import APPEND_RETRY_SECONDS
@@ -13,7 +14,6 @@ from bot.cli.main import main
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS
 from bot.config.group import EtcdAddress
-from bot.vocabulary import ReplicaId
 
 ROOT = Path(__file__).parents[3]
 LINE = ["wazaa", "--theory-mode", "--validate-architecture"]

@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import DAY, RepoName
 from bot.cli.main import main
 from bot.config.folder import get_bus_path
 from bot.lab.sandbox import acts
 from bot.messaging.bus.port import BusMessage
 from bot.messaging.bus.sqlite import SqliteBus
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, RepoName
 from tests.cli.living import STORY, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cluster.group.bots import open_bot_group
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Misconfigured, UserMistake
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.lab.harness import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory

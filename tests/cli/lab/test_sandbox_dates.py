@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import DAY, Instant
 from bot.cli.lab import sandbox
 from bot.lab.sandbox.stories.story import parse_story
-from bot.vocabulary import DAY, Instant
 
 pytestmark = pytest.mark.slow
 

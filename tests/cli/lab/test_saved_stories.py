@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.main import main
-from bot.errors import Misconfigured
 from bot.lab.demo.run import policy_of
 from bot.lab.sandbox.stories.story import Story, load_story
 from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder

@@ -8,15 +8,15 @@ import pytest
 import uvloop
 
 from bot.api.arguments import JsonObject
+from bot.app.operations import TOOLS
 from bot.cli.lab.stories import TEAM_STORY, read_story, resolve_story_path
 from bot.cli.main import main
-from bot.features.claims.tools import arguments as tools
 from bot.lab.audit.teamwork import audit_team, ref_named
 from bot.lab.demo.demo_report import scene_of
 from bot.lab.demo.run import demo_run
 from bot.lab.demo.team import PLAN, Team
 from bot.lab.sandbox import acts
-from bot.operations import TOOLS
+from bot.runner_api import agent_tools as tools
 from tests.cli.lab.harness import format_audit_failures, iter_requests_with_effect
 from tests.cli.played import JournalLine, PlayedStory
 

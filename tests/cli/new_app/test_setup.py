@@ -9,6 +9,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.basics.errors import Misconfigured, Outage
 from bot.cli.main import main
 from bot.cli.new_app import files
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
@@ -19,7 +20,6 @@ from bot.cli.new_app.setup import choose_merging
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
-from bot.errors import Misconfigured, Outage
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.cli.living import open_live_sandbox
 

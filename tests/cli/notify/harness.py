@@ -1,12 +1,12 @@
 """Collects the messages that ``ecos up`` would send for a simulated bot."""
 
+from bot.basics.frozen import replace
 from bot.cli.notify.outbox import Outbox
 from bot.cli.notify.record import AddressRecord
 from bot.cli.notify.wording import render_message
-from bot.features.awareness.needs import list_needs
-from bot.features.awareness.news.events import list_events
-from bot.frozen import replace
-from tests.features.awareness.needs_harness import view
+from bot.features.oversight.awareness.needs import list_needs
+from bot.features.oversight.awareness.news.events import list_events
+from tests.features.oversight.awareness.needs_harness import view
 
 DASHBOARD = "http://127.0.0.1:8040"
 

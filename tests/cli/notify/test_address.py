@@ -2,10 +2,10 @@
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.notify.address import choose_addresses
 from bot.cli.terminal import Terminal
 from bot.config.notify import split_addresses
-from bot.errors import Misconfigured
 from bot.runner.agents.environment import select_named_variables
 from bot.runner.git.program import Git
 from tests.systems.inbox_harness import SECRET

@@ -4,18 +4,18 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.news.tracker import LASTING_AFTER
-from bot.features.claims.tools.arguments import Ask
-from bot.features.merging.arguments import RequestMerge
-from bot.features.runs import arguments as runs
+from bot.basics.vocabulary import Language
+from bot.features.oversight.awareness.news.tracker import LASTING_AFTER
+from bot.features.pulls.merging.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.vocabulary import Language
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import Ask
 from tests.cli.notify.harness import DASHBOARD, Phone
-from tests.features.merging.desk import MERGE_ENABLED_POLICY
-from tests.features.merging.merging_harness import start_waiting
-from tests.features.runs.joint_harness import WEB, JointHarness
-from tests.features.runs.run_harness import PROFILE, WAZAA, RunHarness
+from tests.features.agents.runs.joint_harness import WEB, JointHarness
+from tests.features.agents.runs.run_harness import PROFILE, WAZAA, RunHarness
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.pulls.merging.merging_harness import start_waiting
 
 pytestmark = pytest.mark.slow
 

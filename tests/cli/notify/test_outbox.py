@@ -1,10 +1,10 @@
 """When a message is due, and when it is sent again."""
 
+from bot.basics.vocabulary import DAY, IssueId
 from bot.cli.notify.outbox import FIRST_RETRY_DELAY, Outbox
 from bot.cli.notify.record import AddressRecord
-from bot.features.awareness.news.events import Event
-from bot.features.awareness.news.tracker import FAULT_MEMORY, LASTING_AFTER
-from bot.vocabulary import DAY, IssueId
+from bot.features.oversight.awareness.news.events import Event
+from bot.features.oversight.awareness.news.tracker import FAULT_MEMORY, LASTING_AFTER
 
 REPO = 7
 

@@ -5,11 +5,11 @@ from unittest.mock import Mock
 import click
 import pytest
 
+from bot.basics.errors import UserMistake
 from bot.cli.plans import approval
-from bot.errors import UserMistake
-from bot.features.drafts.commands import Approve
-from bot.features.preflight.report import Preflight, PreflightFinding, Problem
-from bot.features.split.comment import WrittenIssue
+from bot.features.agents.split.comment import WrittenIssue
+from bot.features.plans.drafts.commands import Approve
+from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
 
 STEP_BETWEEN = PreflightFinding(Problem.STEP_BETWEEN, "N2", "N3")
 QUESTION = "Approve it with that step?"

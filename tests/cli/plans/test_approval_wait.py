@@ -5,9 +5,9 @@ from dataclasses import replace
 import click
 import pytest
 
+from bot.basics.errors import UserMistake
 from bot.cli.plans.approval import confirm_base_tests
-from bot.errors import UserMistake
-from bot.features.preflight.report import BaseTest
+from bot.runner_api.preflight import BaseTest
 
 RUNNING = BaseTest("kilo", "acme/api", "main", is_running=True)
 PASSED = BaseTest("kilo", "acme/api", "main", "passed", can_be_compared=True)

@@ -6,11 +6,11 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.features.runs import arguments as runs
+from bot.runner_api import runs
 from tests.cli.conftest import Ecos
-from tests.features.awareness.digest_harness import add_stalled_dependency
-from tests.features.awareness.team import Team
-from tests.features.runs.run_harness import PROFILE, RunHarness
+from tests.features.agents.runs.run_harness import PROFILE, RunHarness
+from tests.features.oversight.awareness.digest_harness import add_stalled_dependency
+from tests.features.oversight.awareness.team import Team
 
 pytestmark = pytest.mark.slow
 

@@ -9,8 +9,8 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans import brief
 from bot.lab.sandbox import acts
-from tests.features.claims.harness import MINUTE
-from tests.features.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.replica.harness import build_seeded_store
 
 pytestmark = pytest.mark.slow

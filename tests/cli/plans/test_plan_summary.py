@@ -9,14 +9,14 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
-from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.runner_api.agent_tools import Ask
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
-from tests.features.claims.harness import MINUTE
-from tests.features.merging.many_harness import build_wide_store
-from tests.features.runs.batch_harness import BatchHarness
-from tests.features.runs.run_harness import PROFILE
+from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.runs.batch_harness import BatchHarness
+from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.pulls.merging.many_harness import build_wide_store
 from tests.replica.harness import parse_issue_name
 
 PROPOSAL = """## Proposed issues

@@ -6,7 +6,7 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from tests.features.runs.run_harness import RunHarness
+from tests.features.agents.runs.run_harness import RunHarness
 
 pytestmark = pytest.mark.slow
 

@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.features.drafts.facts import LINK_THEORY_ASPECT
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import BLOCKED_LABEL, Aspect, RefreshItemAspect
 from bot.state.model import State
-from bot.vocabulary import IssueId, RepoId
 
 SAY = LogDescriber(Audience(State(), lambda _: None, ""))
 ITEM = IssueId(RepoId(1), 29)

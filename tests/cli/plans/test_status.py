@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.scan import screen
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow

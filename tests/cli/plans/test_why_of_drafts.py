@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.features.drafts.facts import DraftAsked
+from bot.features.plans.drafts.facts import DraftAsked
 from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.payload import Decided

@@ -9,12 +9,12 @@ import httpx
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.story import Story, parse_story
 from bot.lab.sandbox.wire import Answered, Request
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import person
 
 Json = dict[str, Any]

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, IssueRef, RepoName
 from bot.lab.sandbox import acts
-from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import (
     API,

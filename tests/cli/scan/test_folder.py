@@ -5,10 +5,10 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DAY, Instant
 from bot.log.reader import LedgerReader
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Instant
 from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
 from tests.cli.scan.hub import MockedGitHub
 

@@ -13,6 +13,7 @@ import jsonschema_rs
 import pytest
 import yaml
 
+from bot.basics.vocabulary import IssueId, IssueRef, RepoName, Visibility
 from bot.cli.client.ledger import open_ledger_view
 from bot.config.installation import find_installation
 from bot.config.policy import read_policy
@@ -21,7 +22,6 @@ from bot.config.settings_file import merge_settings_file
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private_file
-from bot.vocabulary import IssueId, IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import InProcessCli, expect_error_line, git
 from tests.cli.scan.hub import (
     ANNA,

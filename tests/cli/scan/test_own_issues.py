@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Duration, RepoName
 from bot.lab.sandbox import acts
-from bot.vocabulary import Duration, RepoName
 from bot.work.plan import compute_progress
 from bot.work.status import build_work_for_readers
 from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import parse_form_fields, sign_in_with_key
-from tests.features.runs.run_harness import start_polling
+from tests.features.agents.runs.run_harness import start_polling
 from tests.lab.sandbox.client import person
 
 WAZAA = RepoName("gerivdb", "WAZAA")

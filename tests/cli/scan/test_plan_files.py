@@ -5,11 +5,11 @@ import shlex
 import httpx
 import pytest
 
-from bot.features.plan_finder import listing
+from bot.basics.vocabulary import Instant
+from bot.features.upkeep.plan_finder import listing
 from bot.lab.sandbox import acts
 from bot.system import terminal
 from bot.system.clock import wall_clock
-from bot.vocabulary import Instant
 from tests.cli.scan.conftest import expect_error_line
 from tests.cli.scan.hub import LIB, WEB, build_github_error, override_urls_containing
 

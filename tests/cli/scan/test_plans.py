@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import IssueRef
 from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
-from bot.vocabulary import IssueRef
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import (
     ANNA,

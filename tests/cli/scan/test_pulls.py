@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import HOUR, Instant
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
-from bot.vocabulary import HOUR, Instant
 from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import API, MockedGitHub, collect_confirmed_links
 

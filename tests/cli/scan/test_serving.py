@@ -10,21 +10,21 @@ from pathlib import Path
 import pytest
 from immutables import Map
 
-from bot.app import ReplicaAdapters
+from bot.app.lifecycle import run_replica
+from bot.app.wiring import ReplicaAdapters
+from bot.basics.vocabulary import Permission, Visibility
 from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
-from bot.features.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.limits import RateLimits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
-from bot.replica_lifecycle import run_replica
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private_file
-from bot.vocabulary import Permission, Visibility
 from tests.cli.conftest import strip_terminal_styles
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.cli.scan.conftest import InProcessCli, expect_error_line

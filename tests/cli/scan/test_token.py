@@ -6,10 +6,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import InstallationId
 from bot.cli.scan.github import ReadOnlyGitHub
-from bot.errors import BrokenInvariant
 from bot.github.port import Call, GitHubAnswer
-from bot.vocabulary import InstallationId
 from tests.cli.scan.conftest import InProcessCli, expect_error_line
 from tests.cli.scan.harness import fake_gh
 from tests.cli.scan.hub import (

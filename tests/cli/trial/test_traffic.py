@@ -6,6 +6,7 @@ import json
 import httpx
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.output.redaction import SecretRedactor
 from bot.cli.trial.report import save_report
 from bot.cli.trial.steps import StepRunner
@@ -13,7 +14,6 @@ from bot.cli.trial.traffic import Traffic
 from bot.github.objects import ObjectWithId, parse_shape
 from bot.github.watch import watch_github
 from bot.record.policy import RepositoryCandidate, RepositorySelection, is_selected
-from bot.vocabulary import RepoName
 
 pytestmark = pytest.mark.anyio
 API = "http://127.0.0.1/api"

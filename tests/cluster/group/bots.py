@@ -9,15 +9,15 @@ from dataclasses import dataclass, field, replace
 from itertools import cycle
 from pathlib import Path
 
-from bot.app import ReplicaAdapters, ReplicaTimeouts
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
+from bot.basics.vocabulary import DAY
 from bot.cli.admin.group_init import init_group, parse_seat
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits
-from bot.replica_lifecycle import Running, run_replica
-from bot.vocabulary import DAY
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox, is_bot_idle
 
 GROUP_TEST_TIMEOUTS = replace(LONG_TIMEOUTS, github=RateLimits().speed_up(50))

@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
-from bot.features.claims.tools import next_issue
+from bot.features.agents.tools import next_issue
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, open_live_sandbox
 from tests.cluster.group.bots import open_bot_group
-from tests.features.sessions.served import build_story_yaml, open_session_harness
+from tests.features.agents.sessions.served import build_story_yaml, open_session_harness
 
 WORK = "gerivdb/WAZAA#100"
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import open_ledger
+from bot.app.wiring import open_ledger
+from bot.basics.errors import Misconfigured
 from bot.cli.main import main
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.config.group import read_group_file
-from bot.errors import Misconfigured
 from tests.cli.living import build_bot_environment, open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
 from tests.end_to_end.process import ecos

@@ -7,10 +7,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.admin.group import add_member, send_group_request
 from bot.cli.admin.group_init import parse_seat
 from bot.cli.main import main
-from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle

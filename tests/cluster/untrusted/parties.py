@@ -6,7 +6,8 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from bot.app import Bot, ReplicaAdapters, ReplicaTimeouts
+from bot.app.lifecycle import Running, run_replica
+from bot.app.wiring import Bot, ReplicaAdapters, ReplicaTimeouts
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.founding import write_member_files
 from bot.cluster.untrusted.service import PbftService
@@ -17,7 +18,6 @@ from bot.log.errors import Disputed
 from bot.log.history import CommittedHead
 from bot.record.entry import Proposal
 from bot.record.group import GroupMemberSeat
-from bot.replica_lifecycle import Running, run_replica
 from tests.cli.living import LiveSandbox, is_bot_idle, open_live_sandbox
 from tests.cluster.group.bots import GROUP_TEST_TIMEOUTS, find_free_address, wait_while_members_run
 from tests.cluster.pbft_group import NEVER, PACE_WITHOUT_TIMEOUTS

@@ -10,10 +10,11 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from bot.cluster.pbft.runner import PBFT_TOPIC
 from bot.cluster.untrusted.review import ALTERED_REFUSAL, EXECUTOR_ONLY_REFUSAL, NOT_SENT_REFUSAL
-from bot.errors import UserMistake
-from bot.frozen import replace
 from bot.github import reader
 from bot.github.port import Call, GitHubAnswer, NoToken, Outcome
 from bot.lab.sandbox import acts
@@ -26,7 +27,6 @@ from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Decided, Parked, Received, TextsErased, make_webhook_cause
 from bot.record.text import make_salted_text
 from bot.system.clock import wall_clock
-from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, PbftBotGroup, open_pbft_bot_group
 from tests.lab.sandbox.client import APP_ID, SECRET

@@ -8,15 +8,15 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import ReplicaAdapters
+from bot.app.wiring import ReplicaAdapters
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DAY, Duration, Instant
 from bot.cluster.group.status import has_pbft_quorum
 from bot.cluster.pbft.engine import PbftRunnerSettings
 from bot.cluster.untrusted import deliveries
-from bot.errors import Outage
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
-from bot.vocabulary import DAY, Duration, Instant
 from tests.cluster.pbft_group import NEVER
 from tests.cluster.untrusted.parties import NAMES, TIMES, open_pbft_bot_group
 

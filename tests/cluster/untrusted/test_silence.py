@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import ReplicaAdapters
+from bot.app.wiring import ReplicaAdapters
+from bot.basics.vocabulary import Duration
 from bot.github.port import Call, GitHub, Outcome
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
-from bot.vocabulary import Duration
 from tests.cli.living import WAZAA
 from tests.cluster.untrusted.parties import TIMES, open_pbft_bot_group
 

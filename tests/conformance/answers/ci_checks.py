@@ -1,7 +1,7 @@
 """Checks what ecos reads from real answers about workflow runs, check runs and commit statuses."""
 
-from bot.features.merging.ci_results import fetch_ci_results
-from bot.features.polling.ci_results import _build_result_webhook
+from bot.features.pulls.merging.ci_results import fetch_ci_results
+from bot.features.upkeep.polling.ci_results import _build_result_webhook
 from bot.github import ci
 from bot.github.evidence.failures import fetch_failures
 from bot.github.writes.commit_status import CommitStatus, write_commit_status

@@ -7,13 +7,13 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bot.features.merging.remote_repository import RemoteRepository
+from bot.basics.vocabulary import InstallationId, Instant, IssueId, IssueRef, RepoId, RepoName
+from bot.features.pulls.merging.remote_repository import RemoteRepository
 from bot.github.feedback import FeedbackReader
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.record.action import Reply
 from bot.runner.github.pulls import PullRequestClient
-from bot.vocabulary import InstallationId, Instant, IssueId, IssueRef, RepoId, RepoName
 
 INSTALLATION = InstallationId(1)
 ITEM = IssueRef(RepoName("acme", "api"), 1)

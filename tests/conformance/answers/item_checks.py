@@ -2,13 +2,13 @@
 
 import json
 
-from bot.features.merging.sending import MergeOutcome, send_merge
-from bot.features.polling import webhooks
+from bot.basics.vocabulary import DeliveryId, IssueRef, ItemKind
+from bot.features.pulls.merging.sending import MergeOutcome, send_merge
+from bot.features.upkeep.polling import webhooks
 from bot.github import changes, comment, listing, native_relations, reader, thumbs
 from bot.github.writes import label, new_issue, own_comments, reply, single_call
 from bot.github.writes.task import WritePerformed
 from bot.record.comment import CommentKind
-from bot.vocabulary import DeliveryId, IssueRef, ItemKind
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.conformance.answers.harness import ITEM, NOW
 from tests.webhooks.deliveries import ISSUE, REPOSITORY

@@ -22,16 +22,16 @@ ACCOUNT = find_shapes("github.objects:GitHubAccount")
 REPOSITORY = find_shapes(
     "cli.checkup.gates:_GateRepository",
     "cli.scan.repositories:_ScanCandidateRepository",
-    "features.merging.branch_rules:MergeSettings",
+    "features.pulls.merging.branch_rules:MergeSettings",
     "github.changes:PushedRepository",
     "runner.github.remote:RemoteRepository",
     "runner.github.pulls:_ListedRepository",
 )
 ISSUE = find_shapes(
     "cli.trial.repository:_Item",
-    "features.native.relation:IssueWithRelationCounts",
-    "features.rollup.pin:_IssueWithPin",
-    "features.split.writes:_IssueWithMilestone",
+    "features.plans.native.relation:IssueWithRelationCounts",
+    "features.plans.rollup.pin:_IssueWithPin",
+    "features.agents.split.writes:_IssueWithMilestone",
     "github.changes:ChangedItem",
     "github.own.attribution:_IssueOrComment",
     "github.writes.label:_LabeledIssue",
@@ -39,7 +39,7 @@ ISSUE = find_shapes(
     "runner.github.pulls:_IssueResponse",
 )
 COMMENT = find_shapes(
-    "features.merging.comments.fetching:_RepositoryComment",
+    "features.pulls.merging.comments.fetching:_RepositoryComment",
     "github.changes:ChangedComment",
     "github.comment:_CommentBody",
     "github.listing:_ThreadComment",
@@ -51,8 +51,8 @@ LINE_COMMENT = find_shapes(
     "github.changes:ChangedComment", "github.feedback:LineComment", "github.listing:_LineComment"
 )
 PULL = find_shapes(
-    "features.merging.remote_repository:MergeablePull",
-    "features.split.earlier_work.changes:_Pull",
+    "features.pulls.merging.remote_repository:MergeablePull",
+    "features.agents.split.earlier_work.changes:_Pull",
     "github.feedback:MergeablePull",
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
@@ -67,14 +67,14 @@ REACTION = find_shapes("github.thumbs:GitHubReaction")
 LABEL = find_shapes("messaging.label_names:_LabelWithName")
 COLLABORATOR = find_shapes("github.reader:_Collaborator")
 PERMISSION = find_shapes("github.reader:_UserPermission")
-BRANCH = find_shapes("runner.jobs.kinds.preflight:_ShownBranch", "features.merging.remote_repository:_Branch")
-PROTECTION = find_shapes("features.merging.branch_rules:BranchProtection")
-RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.merging.branch_rules:BranchRule")
+BRANCH = find_shapes("runner.jobs.kinds.preflight:_ShownBranch", "features.pulls.merging.remote_repository:_Branch")
+PROTECTION = find_shapes("features.pulls.merging.branch_rules:BranchProtection")
+RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.branch_rules:BranchRule")
 COMMIT = find_shapes(
     "github.files.comparison:ComparedCommit", "github.files.git_objects:_Commit", "github.files.tree:_CommitWithSha"
 )
 COMPARISON = find_shapes("github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison")
-CHANGED_FILE = find_shapes("features.config_files.check:_ChangedFile")
+CHANGED_FILE = find_shapes("features.upkeep.config_files.check:_ChangedFile")
 CONTENTS = find_shapes("github.files.contents:_FileContents")
 TREE = find_shapes("github.files.git_objects:_Tree", "github.files.tree:_Tree")
 WORKFLOW = find_shapes("github.ci:Workflow")

@@ -6,7 +6,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import FOREVER, Permission
 from bot.github import limits, reader
 from bot.github.app_auth import BearerToken, UserAuth
 from bot.github.client import HttpGitHub
@@ -21,7 +22,6 @@ from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater
 from bot.github.writes.task import TimedOutcome
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.sender import RunnerGitHub
-from bot.vocabulary import FOREVER, Permission
 from tests.conformance.answers import item_checks, shapes
 from tests.conformance.answers.harness import ITEM, NOW, load_recordings
 from tests.conformance.answers.routes import READERS

@@ -12,6 +12,7 @@ from threading import Thread
 import httpx
 import pytest
 
+from bot.basics.vocabulary import Instant, RepoName
 from bot.cli.checkup.crews import check_crews
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
@@ -20,7 +21,6 @@ from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
 from bot.record.draft import ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
-from bot.vocabulary import Instant, RepoName
 from tests.end_to_end.process import ROOT
 
 pytestmark = pytest.mark.anyio

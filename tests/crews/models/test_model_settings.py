@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import CrewSettings
-from bot.errors import Misconfigured
 
 PROXY = "http://127.0.0.1:8080/v1"
 

@@ -9,12 +9,12 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from bot.basics.vocabulary import FactId, Instant, ItemState
 from bot.cli.checkup.crews import check_crews
 from bot.crews.answers import Part, parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.matching import match_by_similar_words
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.vocabulary import FactId, Instant, ItemState
 from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.provider import (

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.lifecycle import Running
+from bot.basics.vocabulary import CommentId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.record.comment import split_comment_id
-from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
-from bot.vocabulary import CommentId
 from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.operator_harness import read_data_folder
 from tests.end_to_end.process import ecos, spawn_ecos

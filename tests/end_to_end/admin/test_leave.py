@@ -11,14 +11,14 @@ from signal import SIGINT
 
 import pytest
 
+from bot.app.lifecycle import Running
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Duration, IssueRef
 from bot.cli.client.loopback import send_operator_request
-from bot.errors import UserMistake
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.replica_lifecycle import Running
 from bot.system.clock import wall_clock
 from bot.text.section import list_section_names
-from bot.vocabulary import CommentId, Duration, IssueRef
 from tests.cli.living import WAZAA, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos, spawn_ecos, wait_until
 from tests.end_to_end.quick_bot import SHORT_TIMEOUTS

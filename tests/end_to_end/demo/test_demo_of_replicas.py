@@ -7,10 +7,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bot.basics.vocabulary import Index
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.run import Variant, demo_run
 from bot.lab.sandbox.stories.story import load_story
-from bot.vocabulary import Index
 from tests.end_to_end.demo.demo_harness import SMALL_STORY, parse_demo_report, run_demo
 from tests.end_to_end.demo.demo_of_replicas_harness import FIELDS
 from tests.end_to_end.process import ecos

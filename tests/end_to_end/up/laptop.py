@@ -17,6 +17,7 @@ import httpx
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.runs import agent
 from bot.lab.runs.scripts import Scripts
@@ -27,7 +28,6 @@ from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.system.files import write_script
-from bot.vocabulary import RepoName, Visibility
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.pauses import HASTE
 

@@ -15,7 +15,7 @@ import httpx
 import pytest
 
 from bot import __version__
-from bot.features.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.text_browser import PATIENCE_SECONDS

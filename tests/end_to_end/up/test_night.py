@@ -12,7 +12,7 @@ import wakepy
 
 from bot.cli.client import awake
 from bot.cli.client.awake import GRANTED_NOTICE, POLL_INTERVAL_SECONDS, REFUSED_NOTICE
-from bot.features.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.system.private_files import is_exposed, write_private_file

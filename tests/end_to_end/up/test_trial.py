@@ -6,10 +6,10 @@ from os import defpath, pathsep
 
 import pytest
 
+from bot.basics.vocabulary import Visibility
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
-from bot.vocabulary import Visibility
 from tests.end_to_end.up.laptop import TOKEN
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

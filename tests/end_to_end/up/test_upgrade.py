@@ -11,7 +11,7 @@ import pytest
 
 from bot.config.crews import find_crew_python
 from bot.crews.answers import Part
-from bot.features.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip

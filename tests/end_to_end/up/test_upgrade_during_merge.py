@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.merging.policy_key import turn_on_merging
+from bot.basics.vocabulary import RepoName
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import USER
 from tests.promises.releases_harness import RELEASED, unpack_release

@@ -5,8 +5,9 @@ from itertools import count
 
 import yaml
 
-from bot.features.sessions.yjs.store import EditStore
-from bot.features.standing_back.kept_answers import KeptAnswerDue
+from bot.basics.vocabulary import Index, RepoName
+from bot.features.agents.sessions.yjs.store import EditStore
+from bot.features.upkeep.standing_back.kept_answers import KeptAnswerDue
 from bot.github.own.journal import SCHEMA
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.world import World
@@ -20,10 +21,9 @@ from bot.record.fact import CommandsHandled
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Received
 from bot.record.policy import Agent
-from bot.replica import DEDUPLICATED_KINDS
+from bot.replica.assembly import DEDUPLICATED_KINDS
 from bot.system.checked_clock import TOLERANCE_MS
-from bot.vocabulary import Index, RepoName
-from tests.features.claims.harness import AgentHarness
+from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings, VirtualReplica
 

@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from string import ascii_lowercase
 
+from bot.basics.vocabulary import DAY, CommentId, Instant, RepoName
 from bot.lab.sandbox import acts
-from bot.vocabulary import DAY, CommentId, Instant, RepoName
 from tests.features.weeks.laptop import CHORES, PLANS, READY, TASKS
 
 PROPOSAL_MARKER = "<!-- ecos:section draft "

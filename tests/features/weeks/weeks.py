@@ -3,13 +3,13 @@
 from dataclasses import dataclass, replace
 from random import Random
 
-from bot.features.claims.tools.arguments import Next
+from bot.basics.vocabulary import DAY, FOREVER, HOUR, Instant
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.runner_api.agent_tools import Next
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
-from bot.vocabulary import DAY, FOREVER, HOUR, Instant
-from tests.features.standing_back.harness import run_together, take_over
+from tests.features.upkeep.standing_back.harness import run_together, take_over
 from tests.features.weeks.laptop import POLICY, Laptop, SharedConnection, make_world
 from tests.features.weeks.people import People, find_issue, get_repository_name, perform_user_act
 from tests.lab.sandbox.client import START

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.cli.lab.stories import GITHUB_STORIES, read_story, resolve_story_path
 from bot.lab.demo.demo_report import reckon
 from bot.lab.examples.example import load_example
@@ -12,7 +13,6 @@ from bot.lab.from_github.servers import GROUP
 from bot.lab.from_github.story import FromGitHub
 from bot.lab.runs.lab import run_lab
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
-from bot.vocabulary import Duration
 from tests.end_to_end.demo.demo_harness import parse_demo_report, run_demo
 
 pytestmark = pytest.mark.slow

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import httpx
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.tree import Entry
-from bot.vocabulary import RepoName
 
 API = RepoName(OWNER, "api")
 

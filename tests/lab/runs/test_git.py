@@ -10,12 +10,12 @@ from typing import Any
 import httpx
 import pytest
 
+from bot.basics.vocabulary import Visibility
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import REVIEWER, TOKEN, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.tree import Entry, Mode
-from bot.vocabulary import Visibility
 from tests.conformance.github_schema import GitHubSchema
 from tests.lab.runs.git_harness import API, Checkout, cloned
 

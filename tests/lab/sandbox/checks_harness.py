@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.vocabulary import RepoName
+from bot.basics.vocabulary import RepoName
 from tests.lab.sandbox.client import Client
 
 WAZAA = RepoName("gerivdb", "WAZAA")

@@ -9,6 +9,7 @@ import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
+from bot.basics.vocabulary import Instant, RepoName
 from bot.github.app_auth import load_private_key
 from bot.github.app_permissions import EVENTS, PERMISSIONS
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
@@ -17,7 +18,6 @@ from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.wire import Answered, Observer, Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, RepoName
 
 APP_ID, SECRET = 4242, "a secret for webhooks"
 MORE_EVENTS = ("label", "member", "push", "merge_group", "workflow_run")

@@ -1,6 +1,6 @@
 """The name and API path of the repository in which tests make commits."""
 
-from bot.vocabulary import RepoName
+from bot.basics.vocabulary import RepoName
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 REPO = "/repos/gerivdb/WAZAA"

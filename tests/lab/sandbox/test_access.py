@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Instant, Permission, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START, Client, app_jwt, private_key
 
 pytestmark = pytest.mark.slow

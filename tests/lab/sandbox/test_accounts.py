@@ -4,10 +4,10 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Permission, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Permission, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads
 
 pytestmark = pytest.mark.slow

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import play

@@ -5,11 +5,11 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox import acts, control
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant
 from tests.lab.sandbox.checks_harness import BUTTON, NOTE, REPO, RUNS, WAZAA, head, written
 from tests.lab.sandbox.client import START, Client, events, payloads
 

@@ -2,12 +2,12 @@
 
 import pytest
 
+from bot.basics.vocabulary import Permission, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.code import named_to_close
 from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Permission, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads, person
 from tests.lab.sandbox.commits_harness import REPO, WAZAA
 from tests.lab.sandbox.conftest import SMALL

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import IssueRef, Permission, RepoName, Visibility
 from bot.lab.sandbox import acts, control, faults
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import IssueRef, Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START
 
 pytestmark = pytest.mark.slow

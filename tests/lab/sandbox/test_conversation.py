@@ -6,9 +6,9 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, RepoName
 from tests.lab.sandbox.client import SECRET, START, Client, events, payloads
 
 pytestmark = pytest.mark.slow

@@ -4,13 +4,13 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import NoAnswer
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Duration, Instant, RepoName
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
 

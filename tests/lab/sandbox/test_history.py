@@ -2,10 +2,10 @@
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, IssueRef, RepoName
 from bot.github.changes import EDITORS_QUERY
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.lab.sandbox.checks_harness import REPO, WAZAA
 from tests.lab.sandbox.client import START, person
 

@@ -6,12 +6,12 @@ from base64 import b64encode
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.routes import ROUTES
 from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads, person
 
 pytestmark = pytest.mark.slow

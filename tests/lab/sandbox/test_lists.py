@@ -4,12 +4,12 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Instant, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.limits import Limits
 from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Instant, RepoName
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import APP_ID, SECRET, START, Client, public_key
 from tests.lab.sandbox.conftest import SMALL

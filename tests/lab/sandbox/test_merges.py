@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START, person, world_from
 
 pytestmark = pytest.mark.slow

@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import Instant, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, RepoName
 from tests.lab.sandbox.client import START, Client, person
 
 pytestmark = pytest.mark.slow

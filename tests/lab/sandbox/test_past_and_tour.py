@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import Misconfigured, UserMistake
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import CommentId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL

@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Instant, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import NamedIssue, resolve
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Instant, RepoName
 from tests.lab.sandbox.client import START, Client, events, payloads
 
 pytestmark = pytest.mark.slow

@@ -5,14 +5,14 @@ from typing import Any
 
 import pytest
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Instant, IssueRef, RepoName
 from bot.lab.sandbox import acts, control
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import START, Client, events
 
 pytestmark = pytest.mark.slow

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import IssueRef, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.world import World
-from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START, Client, events, payloads
 
 pytestmark = pytest.mark.slow

@@ -4,12 +4,12 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName, Visibility
 from tests.lab.sandbox.client import APP_ID, START, Client, person, world_from
 from tests.lab.sandbox.conftest import SMALL
 

@@ -11,10 +11,10 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
+from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Duration, Instant, RepoName
 from tests.lab.sandbox.client import START, app_jwt
 from tests.lab.sandbox.hook_catcher import catching
 

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Misconfigured, UserMistake
+from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, IssueId, Visibility
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories import story as stories
 from bot.lab.sandbox.stories.story import load_story, parse_story
 from bot.text.relations import RELATION_WORDS, normalize_words
-from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, IssueId, Visibility
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.checks_harness import BUTTON, written
 from tests.lab.sandbox.client import Client, world_from

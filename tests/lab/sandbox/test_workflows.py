@@ -4,11 +4,11 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import acts, log_storage
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Permission
 from tests.lab.sandbox.checks_harness import REPO, WAZAA, head
 from tests.lab.sandbox.client import START, Client, payloads, person
 

@@ -6,10 +6,10 @@ from typing import TypeVar
 
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
-from bot.vocabulary import Index, Term
 
 T = TypeVar("T")
 KINDS = ("acked", "acked", "acked late", "lost answer", "never came", "refused", "read")

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from bot.basics.vocabulary import Instant, Term
 from bot.cluster.raft.driver import CallResult, RaftDriver
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import NodeId
@@ -10,7 +11,6 @@ from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import ReadIndex
 from bot.consensus.raft.sessions import SessionTable
 from bot.log.port import Receipt
-from bot.vocabulary import Instant, Term
 from tests.lab.simulation.mutants import Patch, Table, cut_off, planting, unsteady
 
 CALLS: Table = {}

@@ -7,14 +7,15 @@ import asyncio
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.vocabulary import DraftId, Index, Instant, Permission, Term
 from bot.cluster.raft.engine import RaftEngine
 from bot.commands import catalogue
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandSpec
 from bot.crews.port import Finished
-from bot.features.drafts import handlers, section
-from bot.features.drafts.commands import Approve
-from bot.features.drafts.writers.draft_runner import DraftRunner
+from bot.features.plans.drafts import handlers, section
+from bot.features.plans.drafts.commands import Approve
+from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.github.port import Call
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
@@ -30,7 +31,6 @@ from bot.state import graph
 from bot.state.fold import evolve
 from bot.state.keys import make_item_key
 from bot.text.section import set_section as written
-from bot.vocabulary import DraftId, Index, Instant, Permission, Term
 from tests.lab.simulation.mutants import Patch, Table, planting
 from tests.lab.simulation.mutants_of_groups import pausing
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.vocabulary import Term
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId
 from bot.consensus.raft import election, step
@@ -12,7 +13,6 @@ from bot.consensus.raft.membership import Configuration
 from bot.consensus.raft.messages import RaftMessage, RequestVote, RequestVoteResponse
 from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.ready import RaftReady
-from bot.vocabulary import Term
 from tests.lab.simulation.mutants import Patch, Table, changing, losing, planting, splitting
 
 ELECTIONS: Table = {}

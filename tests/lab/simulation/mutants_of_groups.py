@@ -6,6 +6,9 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace as changed
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.group import changes, founding, member, ownership, versions
 from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.member import GroupMember
@@ -15,14 +18,11 @@ from bot.cluster.raft import journal
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.raft import membership_planner
-from bot.errors import Outage
-from bot.frozen import replace as changed
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.sync.survey_worker import SurveyWorker
 from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
-from bot.replica import Replica
-from bot.vocabulary import ReplicaId
+from bot.replica.assembly import Replica
 from tests.lab.simulation.mutants import Patch, Table, planting
 
 GROUPS: Table = {}

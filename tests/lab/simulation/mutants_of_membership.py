@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Index
 from bot.consensus.raft import election, leading, reconfiguring
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.membership import ChangeKind, Configuration, MembershipChange
-from bot.vocabulary import Index
 from tests.lab.simulation.mutants import Patch, Table, changing, planting, shrinking
 
 MEMBERSHIP: Table = {}

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.vocabulary import Index
 from bot.cluster.raft.journal import RaftJournal
 from bot.consensus.quorum import JointMajority, MajorityQuorum
 from bot.consensus.raft import election, following, leading, reconfiguring, step
@@ -11,7 +12,6 @@ from bot.consensus.raft.log import RaftLog
 from bot.consensus.raft.member import RaftMember
 from bot.consensus.raft.messages import AppendEntries, AppendEntriesResponse, Heartbeat, RaftMessage
 from bot.log.history import Change as Write
-from bot.vocabulary import Index
 from tests.lab.simulation.mutants import Patch, Table, cut_off, planting
 
 LOG: Table = {}

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import event, given, settings
 
+from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
 from bot.lab.simulation.linear import (
@@ -18,7 +19,6 @@ from bot.lab.simulation.linear import (
     Violation,
     violations,
 )
-from bot.vocabulary import Index, Term
 from tests.lab.simulation.histories import acked, linearizable, linearizable_by_trying, proposal, run, slots, spoilt
 
 pytestmark = pytest.mark.slow

@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.lab.simulation.history import Call
 from bot.lab.simulation.witness import KIND, Operation, Witness, key_of
 from bot.log.history import LogSlot
 from bot.record.entry import CommittedEntry, Entry
-from bot.vocabulary import Index, Instant, Term
 
 pytestmark = pytest.mark.slow
 

@@ -3,9 +3,9 @@
 import asyncio
 from collections.abc import Callable, Sequence
 
+from bot.basics.vocabulary import DAY, Duration
 from bot.messaging.bus.port import Bus, BusMessage, Delivery
 from bot.messaging.bus.redis import RedisBus
-from bot.vocabulary import DAY, Duration
 from tests.messaging.redis_servers import RedisServer
 
 TOPIC = "ecosystem_events"

@@ -5,7 +5,8 @@ from dataclasses import dataclass
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DAY, Instant
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import (
     MAX_JOBS,
@@ -16,7 +17,6 @@ from bot.messaging.bus.queue import (
     QueuedJob,
     QueueLimits,
 )
-from bot.vocabulary import DAY, Instant
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

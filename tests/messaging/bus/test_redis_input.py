@@ -8,10 +8,10 @@ from traceback import format_exception
 
 import pytest
 
-from bot.errors import Misconfigured, Outage
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import Instant
 from bot.messaging.bus.port import MAX_MESSAGE_BYTES
 from bot.messaging.bus.redis import RedisBus
-from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
     NO_RETENTION,
     TOPIC,

@@ -6,10 +6,10 @@ from contextlib import suppress
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import JobQueue, QueuedJob
-from bot.vocabulary import Instant
 from tests.messaging.bus.numbered import (
     ENDLESS_WAIT,
     TOPIC,

@@ -5,7 +5,7 @@ from pathlib import Path
 import apsw
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.messaging.bus.sqlite import SqliteBus
 from tests.messaging.bus.numbered import TOPIC, publish_up_to, receive_and_confirm
 

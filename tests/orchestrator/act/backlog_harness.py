@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import HOUR, RepoName
 from bot.lab.sandbox.journal import Requested
-from bot.vocabulary import HOUR, RepoName
 from tests.replica.harness import ReplicaHarness
 
 WAZAA = RepoName("gerivdb", "WAZAA")

@@ -4,8 +4,9 @@ concurrency limit.
 
 from collections.abc import Iterator
 
-from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import CommentId, Instant, Term
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.action import (
@@ -21,7 +22,6 @@ from bot.record.action import (
 from bot.record.fact import InstallationObserved
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed
-from bot.vocabulary import CommentId, Instant, Term
 from tests.orchestrator.decider import HERE, OWNER
 from tests.orchestrator.harness import build_log_with_outbox, make_issue_ids
 from tests.state.logs import START, LogBuilder

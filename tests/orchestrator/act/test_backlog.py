@@ -8,13 +8,13 @@ from dataclasses import replace
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import HOUR, IssueId
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
-from bot.vocabulary import HOUR, IssueId
 from tests.choice import mark_long_except
 from tests.lab.sandbox.client import START
 from tests.orchestrator.act.backlog_harness import (

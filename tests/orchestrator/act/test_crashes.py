@@ -7,10 +7,10 @@ that a second reply appears without the safeguards.
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter
 from bot.orchestrator.act import task_builder
 from bot.state.fold import outbox
-from bot.vocabulary import Duration
 from tests.choice import mark_long_except
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness

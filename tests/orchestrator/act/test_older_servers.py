@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import IssueId, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
-from bot.vocabulary import IssueId, RepoName
 from tests.lab.sandbox.client import START
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, MINUTE, run_with_missing_endpoint
 from tests.orchestrator.sync.import_harness import build_store_with_history, drop_webhooks_from_store

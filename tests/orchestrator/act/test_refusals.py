@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import DeliveryId, RepoName, UserId, Visibility
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
@@ -23,7 +24,6 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.payload import Attempting, Failed, Received
-from bot.vocabulary import DeliveryId, RepoName, UserId, Visibility
 from tests.choice import mark_long_except
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulationSettings

@@ -2,12 +2,12 @@
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.lab.sandbox.faults import API_END, Collision, ErrorStatus, FaultPlan, Rates, Rule, TooQuick
 from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
-from bot.vocabulary import Duration
-from tests.features.native.full_issues_harness import parts, related, stated
-from tests.features.native.native_harness import (
+from tests.features.plans.native.full_issues_harness import parts, related, stated
+from tests.features.plans.native.native_harness import (
     CHORE,
     ECO,
     PART,

@@ -1,8 +1,9 @@
 import pytest
 
-from bot.features.drafts.facts import LINK_THEORY_ASPECT
-from bot.features.native.facts import MirrorLink
-from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, Relation, RepoId, TextId, UserId
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.native.facts import MirrorLink
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.task import EarlierAttempts, WriteTask
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time
 from bot.orchestrator.act.write_kind import LateWriteHarm
@@ -19,7 +20,6 @@ from bot.record.action import (
     WithdrawOwnComment,
 )
 from bot.record.link import Link
-from bot.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, Relation, RepoId, TextId, UserId
 from tests.github.virtual import REPOSITORY_NAME
 
 ITEM, OTHER = IssueId(RepoId(7), 29), IssueId(RepoId(7), 30)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import DeliveryId, InstallationId, Instant, IssueId
 from bot.orchestrator.decide.cause_queue import CauseQueue
 from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.record.inbound import (
@@ -12,7 +13,6 @@ from bot.record.inbound import (
     Source,
     TerminalCommandSubmitted,
 )
-from bot.vocabulary import DeliveryId, InstallationId, Instant, IssueId
 from tests.orchestrator.decider import HERE, OWNER, WAZAA
 
 pytestmark = pytest.mark.anyio

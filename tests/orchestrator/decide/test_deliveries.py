@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
+from bot.basics.vocabulary import Duration
 from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, WebhookRates
@@ -14,7 +15,6 @@ from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.rules import ruleset
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.payload import Decided, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
-from bot.vocabulary import Duration
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings

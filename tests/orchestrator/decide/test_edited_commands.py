@@ -2,11 +2,11 @@
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Webhook
 from bot.record.link import LinkAddedByCommand
 from bot.record.payload import Decided
-from bot.vocabulary import CommentId, RepoName
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
 pytestmark = pytest.mark.slow

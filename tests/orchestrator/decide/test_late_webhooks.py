@@ -4,11 +4,11 @@ from copy import deepcopy
 
 import pytest
 
+from bot.basics.vocabulary import Index, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Webhook
 from bot.log.history import Change
-from bot.vocabulary import Index, RepoName, Visibility
 from tests.orchestrator.sync.missed_harness import HOUR, MINUTE, start_idle_harness
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 

@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.basics.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rates, Rule
 from bot.lab.sandbox.journal import Requested
@@ -11,7 +12,6 @@ from bot.orchestrator.decide.decision_worker import RESPONSE_CACHE_TTL
 from bot.orchestrator.decide.writer_rights import fetch_permissions
 from bot.record.snapshots import Actor, RepositorySnapshot
 from bot.state.imports import make_scan_installation_id
-from bot.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow

@@ -11,7 +11,16 @@ import pytest
 from bot.lab.demo.chaos import TIMEOUTS, Chaos
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
-from tests.features.native.native_harness import CHORE, ECO, FLUENCE, PART, PLAN, WAITS, WORDS, list_native_relations
+from tests.features.plans.native.native_harness import (
+    CHORE,
+    ECO,
+    FLUENCE,
+    PART,
+    PLAN,
+    WAITS,
+    WORDS,
+    list_native_relations,
+)
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 

@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.basics.vocabulary import ItemState, TextId, Visibility
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import situation
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
@@ -19,7 +20,6 @@ from bot.orchestrator.rules.track import track_snapshots
 from bot.record import codec
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Decided, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
-from bot.vocabulary import ItemState, TextId, Visibility
 from tests.orchestrator.decide.replay_harness import digest
 from tests.orchestrator.decider import ANNA, BOB, FLUENCE, ITEMS, PLAN, POLICY, WAZAA, Decider, a_decider
 
@@ -71,7 +71,7 @@ def test_replay_reproduces_every_decision(decider: Decider) -> None:
 
 
 SAY_DIGEST = """
-from bot.feature_list import register_features
+from bot.features.feature_list import register_features
 register_features()
 from bot.orchestrator.decide.replay import replay_decisions
 

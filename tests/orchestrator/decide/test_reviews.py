@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from immutables import Map
 
+from bot.basics.vocabulary import CommentId, Instant
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.comment import split_comment_id
-from bot.vocabulary import CommentId, Instant
 from tests.lab.sandbox.client import START
 from tests.orchestrator.decide.stale_webhooks_harness import (
     Order,

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import acts
-from bot.vocabulary import Permission
 from bot.webhooks.translate.table import has_translator
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 

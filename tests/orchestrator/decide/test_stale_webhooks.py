@@ -7,6 +7,7 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Instant, RepoName, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.wire import Webhook
@@ -14,7 +15,6 @@ from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.fact import InstallationObserved
 from bot.record.inbound import CommentWritten, InstallationChanged
 from bot.record.payload import Decided, Received
-from bot.vocabulary import CommentId, Instant, RepoName, Visibility
 from tests.orchestrator.decide.stale_webhooks_harness import (
     Order,
     count_get_requests,

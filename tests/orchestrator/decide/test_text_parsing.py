@@ -4,13 +4,13 @@ import random
 
 import pytest
 
+from bot.basics.vocabulary import TextId
 from bot.commands.parser import parse_commands
 from bot.orchestrator.inputs import text_parsing
 from bot.orchestrator.inputs.situation import ParsedText, TextRequest
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
-from bot.vocabulary import TextId
 
 WORDS = [
     *("Depends on", "Closes", "12", "GH12", "ecos", "help", "WAZAA", "http:", "www.x.y", "issues"),

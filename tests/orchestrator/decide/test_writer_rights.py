@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.github.port import GitHubAnswer
 from bot.orchestrator.decide.writer_rights import fetch_permissions
-from bot.vocabulary import Permission
 from tests.state.harness import ANNA, API, BOB, DOCS, OWNER, build_state
 
 pytestmark = pytest.mark.anyio

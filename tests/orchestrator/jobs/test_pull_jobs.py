@@ -2,7 +2,8 @@
 
 import pytest
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs import job as types
 from bot.orchestrator.jobs.job import CodeOrigin
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
@@ -10,8 +11,7 @@ from bot.record.merge_tests import MergeTestOffer
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.state.feature_tables.repairs import REPAIRS, RepairState
-from bot.vocabulary import IssueId
-from tests.features.runs.booking_harness import (
+from tests.features.agents.runs.booking_harness import (
     PROFILE,
     RUNNER,
     add_pull_to_repair,

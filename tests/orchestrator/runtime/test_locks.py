@@ -4,9 +4,9 @@ import asyncio
 
 import pytest
 
+from bot.basics.vocabulary import Instant
 from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.orchestrator.runtime.scheduler import Scheduler
-from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio
 

@@ -1,10 +1,10 @@
 """A replica caches the payloads that it has just encoded, and decodes all other entries."""
 
+from bot.basics.vocabulary import Index, Instant, Term
 from bot.orchestrator.runtime.payload_cache import MAX_CACHED_PAYLOADS, PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Parked
-from bot.vocabulary import Index, Instant, Term
 
 PARKED = Parked("cause", "reason")
 

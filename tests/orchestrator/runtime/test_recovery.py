@@ -5,14 +5,14 @@ from hashlib import sha256
 
 import pytest
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Index, StateHash
 from bot.log.history import Change, LogSlot, StoredSnapshot
 from bot.log.memory import MemoryHistory
 from bot.orchestrator.runtime.recovery import build_snapshot, load_inbound, load_latest_snapshot, recover_state
 from bot.record import codec
 from bot.record.payload import Received
 from bot.state.model import State
-from bot.vocabulary import Index, StateHash
 from tests.orchestrator.decider import Decider, a_decider
 
 ONCE = (codec.get_kind_name(Received),)

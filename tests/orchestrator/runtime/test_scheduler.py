@@ -5,8 +5,8 @@ import asyncio
 import pytest
 import uvloop
 
+from bot.basics.vocabulary import Instant
 from bot.orchestrator.runtime.scheduler import TIMER_SLACK_SECONDS, Scheduler, WakeSignal
-from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio
 

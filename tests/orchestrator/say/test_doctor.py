@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import DeliveryId, InstallationId, IssueId, RepoId, RepoName, UserId, Visibility
 from bot.config.document import Entry
 from bot.config.policy import compute_policy_hash, parse_policy
 from bot.orchestrator.say import replies
@@ -12,7 +13,6 @@ from bot.record.message import SetupReportShown
 from bot.record.observed import MissingAppPermissions
 from bot.record.payload import ConfigFilesRead, Parked, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
-from bot.vocabulary import DeliveryId, InstallationId, IssueId, RepoId, RepoName, UserId, Visibility
 from tests.state.logs import LogBuilder
 
 HERE, THERE = (

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
-from bot.vocabulary import Relation
-from tests.features.rollup.harness import PLAN, REPO, build_scene_with_plan
+from tests.features.plans.rollup.harness import PLAN, REPO, build_scene_with_plan
 
 LIBRARY = Path(__file__).parents[3] / ".clients/node_modules/mermaid/dist/mermaid.min.js"
 TITLES = [

@@ -2,8 +2,8 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName, Visibility
 from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow

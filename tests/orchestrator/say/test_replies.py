@@ -2,15 +2,15 @@
 
 import pytest
 
-from bot.features.drafts.messages import DraftSettled
-from bot.features.links.texts import LinkConfirmed, UnlinkConfirmed
+from bot.basics.vocabulary import TextId
+from bot.features.plans.drafts.messages import DraftSettled
+from bot.features.plans.links.texts import LinkConfirmed, UnlinkConfirmed
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.record import codec
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.model import State
-from bot.vocabulary import TextId
 from tests.record.nouns import build_filled_value, list_record_subclasses
 
 TEXT = TextId("a text")

@@ -5,7 +5,7 @@ import pytest
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.fact import ReplyWithheld
 from bot.record.payload import Decided
-from tests.features.drafts.drafts_harness import DOCS, start_with_plan
+from tests.features.plans.drafts.drafts_harness import DOCS, start_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 pytestmark = pytest.mark.slow

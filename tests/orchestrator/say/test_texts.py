@@ -8,8 +8,9 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
-from bot.features.awareness.stage.position import StageCounts
-from bot.features.drafts.research.matcher import ReferenceVerdict
+from bot.basics.vocabulary import CheckLevel, Language
+from bot.features.oversight.awareness.stage.position import StageCounts
+from bot.features.plans.drafts.research.matcher import ReferenceVerdict
 from bot.lab.sandbox.markup import render
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
@@ -17,7 +18,6 @@ from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
-from bot.vocabulary import CheckLevel, Language
 from tests.orchestrator.say.harness import HOSTILE
 from tests.record.nouns import list_record_subclasses
 
@@ -207,7 +207,7 @@ def test_log_types_have_only_allowlisted_string_fields() -> None:
 
 
 def test_template_inserts_markdown_values_unescaped() -> None:
-    said = MessageTemplates(str(ROOT / "bot/features/labels/blocked_label.py"))[Language.ENGLISH]
+    said = MessageTemplates(str(ROOT / "bot/features/plans/labels/blocked_label.py"))[Language.ENGLISH]
 
     assert said.preview(label="a `b`", count=Markdown("**2**")).endswith("`` a `b` ``: **2**")
 

@@ -5,10 +5,10 @@ from functools import cache
 
 from immutables import Map
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START
 from tests.replica.harness import build_seeded_store
 

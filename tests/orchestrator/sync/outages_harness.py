@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 from tests.replica.harness import ReplicaHarness
 
 TimePasser = Callable[[int], object]

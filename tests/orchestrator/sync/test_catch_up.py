@@ -2,13 +2,13 @@
 
 import pytest
 
+from bot.basics.vocabulary import Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record import codec
 from bot.record.payload import DeliveryMissed
 from bot.state.feature_tables.waivers import WAIVERS
-from bot.vocabulary import Visibility
 from tests.orchestrator.sync.missed_harness import (
     HOUR,
     MINUTE,

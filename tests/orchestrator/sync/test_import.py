@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from bot.basics.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from bot.github import reader
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -22,7 +23,6 @@ from bot.record.entry import Proposal
 from bot.record.import_pages import PageListed, RelationSummary
 from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextRereadDue
 from bot.record.payload import Received
-from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
 from tests.lab.sandbox.client import START
 from tests.orchestrator.sync.import_harness import MANY, WAZAA, build_store_with_history, drop_webhooks_from_store

@@ -2,12 +2,12 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Received
-from bot.vocabulary import RepoName
 from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow

@@ -4,6 +4,7 @@ processed.
 
 import pytest
 
+from bot.basics.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
@@ -11,8 +12,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.orchestrator.sync.missed_webhooks import MAX_REDELIVERY_REQUESTS
 from bot.record.payload import DeliveryMissed, Received, WebhookDeliveriesReconciled
-from bot.replica import App
-from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
+from bot.replica.assembly import App
 from tests.lab.sandbox.client import START
 from tests.orchestrator.sync.missed_harness import (
     HOUR,

@@ -6,10 +6,10 @@ from contextlib import suppress
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, IssueId, ItemState
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import CommentId, IssueId, ItemState
 from tests.orchestrator.sync.outages_harness import TimePasser, make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 

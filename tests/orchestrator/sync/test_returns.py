@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import IssueId, Permission, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.inputs import texts_to_reread
 from bot.state.fold import repository_history
-from bot.vocabulary import IssueId, Permission, RepoName
 from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_test_policy
 from tests.replica.virtual import SimulationSettings

@@ -4,6 +4,7 @@ from functools import cache
 
 import pytest
 
+from bot.basics.vocabulary import RepoId, RepoName, Visibility
 from bot.github import reader
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
@@ -12,7 +13,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import Received
 from bot.record.policy import Policy
-from bot.vocabulary import RepoId, RepoName, Visibility
 from tests.choice import mark_long_except
 from tests.replica.harness import ReplicaHarness, build_seeded_store, build_test_policy
 

@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
+from bot.basics.vocabulary import InstallationId, Instant, RepoName
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
@@ -12,7 +13,6 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, Failed, Parked
-from bot.vocabulary import InstallationId, Instant, RepoName
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.errors import Misconfigured
+from bot.basics.errors import Misconfigured
 from bot.runner.agents.accepted_tests import add_accepted_commands, replace_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests

@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputReader
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.runner.prompts.task import AttemptSituation, render_prompt
-from bot.vocabulary import Language
 from tests.runner.agents.jobs import build_agent_job, build_python_command
 
 

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.preflight.operations import SEARCH
-from bot.features.preflight.report import SearchRequest
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import SET
+from bot.features.agents.runs.operations import SET
+from bot.features.oversight.preflight.operations import SEARCH
 from bot.lab.runs.lab import PROFILE, TOKEN
+from bot.runner_api import runs
+from bot.runner_api.preflight import SearchRequest
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 

@@ -3,11 +3,11 @@
 import shlex
 import sys
 
-from bot.features.runs.verdicts.stored import read_proof
+from bot.basics.vocabulary import RepoName
+from bot.findings.stored_commits import read_proof
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
-from bot.vocabulary import RepoName
 
 ISSUE = "shop/api#1"
 PYTHON = shlex.quote(sys.executable)

@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.features.checks.verdict_rendering import VERDICT_CHECK_NAME
-from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
-from bot.features.runs.verdicts.wording import word_verdict
+from bot.basics.vocabulary import Language
+from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
+from bot.findings.of_commits import JudgedCommit, judge_issue
+from bot.findings.wording import word_verdict
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.record.proof import SuiteCounts
 from bot.text.agent_reports import find_reason_for_changed_tests
-from bot.vocabulary import Language
 from tests.runner.earlier_tests.harness import (
     ISSUE,
     UNITTEST,

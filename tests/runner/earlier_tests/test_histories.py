@@ -7,12 +7,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.runs.drop_arguments import DropIssue
-from bot.features.runs.operations import DROP
-from bot.features.runs.verdicts.rule import JudgedCommit, judge_issue
+from bot.features.agents.runs.operations import DROP
+from bot.findings.of_commits import JudgedCommit, judge_issue
 from bot.record.proof import SuiteCounts
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner_api.drops import DropIssue
 from tests.runner.earlier_tests.harness import (
     ISSUE,
     UNITTEST,

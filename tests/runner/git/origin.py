@@ -7,11 +7,11 @@ from pathlib import Path
 
 import msgspec
 
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequest
 from bot.runner.github.remote import RemoteRepository
-from bot.vocabulary import IssueRef, RepoName
 
 UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
 """A made-up secret that only its form gives away."""

@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.basics.vocabulary import IssueRef
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.change import read_change
 from bot.runner.git.diff import read_diff_digest
@@ -11,7 +12,6 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.earlier_tests.tree import build_earlier_commit
 from bot.text.issue_commits import WHOLE_REPAIR_LINE
-from bot.vocabulary import IssueRef
 from tests.runner.git.origin import REPO, FakeGitOrigin, publish_workspace, run_git_command, write_files
 
 pytestmark = [pytest.mark.slow, pytest.mark.guard, pytest.mark.anyio]

@@ -7,13 +7,13 @@ import sys
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import ContentRefused, NeedsPerson, PullClosed
 from bot.runner.github.pulls import PullRequest
 from bot.text.secrets import SecretScanner
-from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Say, TinyServer
 from tests.runner.git.origin import (
     REPO,

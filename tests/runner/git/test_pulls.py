@@ -4,12 +4,12 @@ from typing import Any
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Instant, IssueRef
 from bot.github.app_auth import UserAuth, parse_configured_token
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.runner.github.pulls import PullRequest, PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
-from bot.vocabulary import Instant, IssueRef
 from tests.github.tiny_server import HangUp, ReceivedRequest, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN
 

@@ -4,8 +4,9 @@ import json
 
 import pytest
 
-from bot.features.runs.verdicts.rule import JudgedCommit, Verdict, judge_issue
-from bot.features.runs.verdicts.wording import word_unpublished
+from bot.basics.vocabulary import IssueRef, Language, RepoName
+from bot.findings.of_commits import JudgedCommit, Verdict, judge_issue
+from bot.findings.wording import word_unpublished
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, UnpublishedChange
 from bot.record.proof import UnpublishedReason as Why
 from bot.runner.git.check import PathProblem
@@ -14,7 +15,6 @@ from bot.runner.git.unpublished.ignored import judge_ignored_files
 from bot.runner.git.unpublished.shelved import has_change
 from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.git.work_folder import Copy
-from bot.vocabulary import IssueRef, Language, RepoName
 from tests.runner.git.origin import (
     UNKNOWN_TOKEN,
     FakeGitOrigin,

@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueRef
 from bot.runner.git.branches import build_branch_name
 from bot.runner.git.check import PathProblem
 from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson
 from bot.system.child_process import ChildProcess
-from bot.vocabulary import IssueRef
 from tests.github.tiny_server import ReceivedRequest, Say, TinyServer
 from tests.runner.git.origin import (
     REPO,

@@ -6,19 +6,19 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
 
-from bot.features.preflight.operations import BASE_TESTS, CHECK, SEARCH
-from bot.features.preflight.report import PreflightRequest, SearchRequest
-from bot.features.runs.drop_arguments import DropIssue
-from bot.features.runs.jobs.arguments import TakeJob
-from bot.features.runs.operations import DROP, TAKE_JOB
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import DROP, TAKE_JOB
+from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.jobs.job import Readiness
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner_api.drops import DropIssue
+from bot.runner_api.jobs import TakeJob
+from bot.runner_api.preflight import PreflightRequest, SearchRequest
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
-from bot.vocabulary import RepoName
 from tests.runner import planning_harness
 from tests.runner.joining_harness import OWN_FILE, get_pull, list_subjects, plan_together, plan_two_issues
 from tests.runner.machine import RunnerMachine, open_machine

@@ -7,21 +7,21 @@ from dataclasses import replace
 import pytest
 
 from bot.api.rpc.caller import BotAddress
+from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
-from bot.features.claims.operations import ADD_AGENT
-from bot.features.claims.tools.arguments import AgentRow
-from bot.features.runs import arguments as runs
-from bot.features.runs.jobs.arguments import ReportResult
-from bot.features.runs.operations import REPORT_JOB, TAKE_JOB
+from bot.features.agents.runs.operations import REPORT_JOB, TAKE_JOB
+from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import AgentRow
+from bot.runner_api.jobs import ReportResult
 from bot.state.feature_tables.attempts import list_job_bookings
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Duration
 from tests.runner.jobs.scenes import SCENES
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

@@ -17,6 +17,8 @@ import structlog
 
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
+from bot.app.lifecycle import run_replica
+from bot.basics.vocabulary import Duration
 from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.config.folder import get_bot_address_path, get_local_group_path, renew_operator_token
 from bot.config.group import read_group_file
@@ -24,11 +26,9 @@ from bot.config.settings import Settings
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import Lab
-from bot.replica_lifecycle import run_replica
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import write_private_file
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Duration
 
 ROOT = Path(__file__).parents[3]
 SHORT_TIMEOUTS = replace(TIMEOUTS, loop=replace(TIMEOUTS.loop, reconcile=Duration(1_000), grace=Duration(500)))

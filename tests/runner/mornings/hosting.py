@@ -6,9 +6,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import mkdtemp
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import OWNER, REVIEWER, Lab
 from bot.lab.runs.person import name_of
-from bot.vocabulary import RepoName
 from tests.runner.git.origin import run_git_command
 from tests.runner.mornings.project import EDITING_FUNCTIONS, LIBRARY, LINT_SCRIPT, TEST_SCRIPT
 

@@ -13,12 +13,11 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
-from bot.errors import Outage
-from bot.features.merging.write import MergePull
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
-from bot.features.runs.released.arguments import ListChores
-from bot.features.runs.released.operations import CHORES
+from bot.basics.errors import Outage
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.agents.runs.released.arguments import ListChores
+from bot.features.agents.runs.released.operations import CHORES
+from bot.features.pulls.merging.write import MergePull
 from bot.lab.demo.polling import PACE, PollAs
 from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant
@@ -29,6 +28,7 @@ from bot.lab.sandbox.model.records import MERGE_METHODS
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait

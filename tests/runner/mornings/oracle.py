@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import IssueId
 from bot.lab.sandbox.model.records import Issue
-from bot.vocabulary import IssueId
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.project import PLANS, REPOSITORIES, Task
 

@@ -8,16 +8,16 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import mkdtemp
 
-from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner.slots import AgentRunner
-from bot.vocabulary import RepoName
+from bot.runner_api import runs
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, RunnerMachine, open_machine

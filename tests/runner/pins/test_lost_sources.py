@@ -5,11 +5,11 @@ import shutil
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.toolchains.sources import NAMESAKE_WARNING
-from bot.vocabulary import RepoName
 from tests.runner.pins.harness import APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.python import format_library_manifest

@@ -5,18 +5,18 @@ import json
 
 import pytest
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import RepoName
 from bot.cli.agents.local_jobs import LocalJobs
-from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import NamedRelease
-from bot.features.runs.pin_arguments import PassedTests, PinTarget, ReportPins
-from bot.features.runs.released.arguments import ListChores
-from bot.features.runs.released.operations import CHORES, REPORT_PINS
+from bot.features.agents.runs.released.arguments import ListChores
+from bot.features.agents.runs.released.operations import CHORES, REPORT_PINS
+from bot.features.pulls.merging.arguments import NamedRelease
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner.attempt import judge
-from bot.vocabulary import RepoName
+from bot.runner_api.pins import PassedTests, PinTarget, ReportPins
 from tests.runner.git.origin import commit_files, run_git_command, write_files
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit

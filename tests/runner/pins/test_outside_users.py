@@ -4,10 +4,10 @@ import asyncio
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.choice import mark_long_except
 from tests.runner.pins.harness import LIBRARY_ISSUE, LIBRARY_PULL, VersionFileKit, open_pinned_plan
 from tests.toolchains.kits.kit import write_files

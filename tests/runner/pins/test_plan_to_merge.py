@@ -5,8 +5,8 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.lab.runs.lab import PROFILE
-from bot.vocabulary import PinKind
 from tests.choice import mark_long_except
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.cargo import CargoGitKit, CargoKit

@@ -4,11 +4,11 @@ import json
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner.agents.profile_keys import SharedPaths
-from bot.vocabulary import RepoName, Visibility
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.pins.harness import (
     APP_ISSUE,

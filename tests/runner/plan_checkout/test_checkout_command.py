@@ -7,14 +7,14 @@ import shutil
 
 import pytest
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.errors import Misconfigured
-from bot.features.merging.arguments import PlanPull
+from bot.features.pulls.merging.arguments import PlanPull
 from bot.lab.runs.lab import PROFILE, TOKEN, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.folder import Folder
 from bot.runner.plan_checkout.profiles import ProfileChooser
-from bot.vocabulary import RepoName
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import run_git_command, write_files
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git
 from bot.runner.github.remote import RemoteRepository

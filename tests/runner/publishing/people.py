@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import Instant
 from bot.lab.git_hosting.git_server import PUSHED
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
@@ -12,7 +13,6 @@ from bot.lab.sandbox.model.commits import Draft, changes, commit
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.vocabulary import Instant
 from tests.runner.publishing.scene import API, SHARED_FILE, Scene
 
 RELEASE_BRANCH = "release/1"

@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from itertools import count
 from random import Random
 
+from bot.basics.vocabulary import RepoId, RepoName
 from bot.lab.runs.lab import OWNER, Lab
 from bot.lab.sandbox.model.commits import tip_of
 from bot.lab.sandbox.model.records import Issue, Ref
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import RepoId, RepoName
 
 API = RepoName(OWNER, "api")
 KEY = "q7Zk2-key-of-the-model-9Xw4"

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import ENROLL, NEXT
+from bot.features.agents.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
@@ -22,7 +22,7 @@ from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.vocabulary import Duration
+from bot.runner_api import runs
 
 _CALLBACK_CLIENT_SCRIPT = """
 import _socket, os, sys

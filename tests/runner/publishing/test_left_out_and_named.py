@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.vocabulary import RepoName
 from tests.runner.joining_harness import get_pull, list_subjects, plan_together, read_file
 
 pytestmark = pytest.mark.anyio

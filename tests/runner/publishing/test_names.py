@@ -6,7 +6,6 @@ from types import SimpleNamespace
 import pytest
 from msgspec.structs import replace
 
-from bot.features.runs.arguments import JointBranchTarget
 from bot.runner.git import work_folder
 from bot.runner.publishing.description import (
     Report,
@@ -15,6 +14,7 @@ from bot.runner.publishing.description import (
     render_pull_description,
 )
 from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title, render_pull_title
+from bot.runner_api.runs import JointBranchTarget
 from bot.text.agent_reports import split_off_names
 from tests.runner.scripted.attempt import JOB
 

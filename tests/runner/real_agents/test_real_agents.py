@@ -12,18 +12,18 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.operations import CONTEXT
-from bot.features.claims.tools.arguments import Context
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import LIST, SET, TOGETHER
+from bot.app.operations import TOOLS
+from bot.basics.vocabulary import IssueRef, RepoName
+from bot.features.agents.runs.operations import LIST, SET, TOGETHER
+from bot.features.agents.tools.operations import CONTEXT
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.operations import TOOLS
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.blame import trial
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import Context
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, serve_model

@@ -4,12 +4,12 @@ import json
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.crews.strict_json import MalformedJson
-from bot.errors import Misconfigured
-from bot.features.runs.reviews.answer import read_review_answer, verify_places
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.agents.profiles import load_profile
 from bot.runner.attempt.reviewing.prompt import ReviewMaterial, render_review_prompt
+from bot.runner_api.review_answer import read_review_answer, verify_places
 from bot.text.agent_reports import split_off_objection
 
 

@@ -2,15 +2,15 @@
 
 import pytest
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import ENROLL, SET
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import ENROLL, SET
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.runner_api import runs
 from bot.system.locks import FileLock
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import RepoName
 from tests.runner.joining_harness import get_pull, plan_together, plan_two_issues
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.publishing.scene import FOREIGN_KEY

@@ -7,8 +7,7 @@ from types import SimpleNamespace
 import pytest
 from msgspec import structs
 
-from bot.features.runs.arguments import Beat, BeatResult, End, EndResult, RunnerJob
-from bot.features.runs.reviews.arguments import BeginReview, ReportReview, ReviewAllowance
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.proof import ModelReview, ReviewFailure, ReviewFinding
 from bot.runner.agents import supervise
 from bot.runner.attempt import judge, work_tests
@@ -21,7 +20,8 @@ from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
+from bot.runner_api.runs import Beat, BeatResult, End, EndResult, RunnerJob
 from tests.runner.scripted.repository import REMOTE, returning
 
 ITEM = "acme/api#1"

@@ -4,8 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from bot.features.runs.arguments import EarlierPush, JointBranchTarget
-from bot.features.runs.verdicts.rule import JudgedCommit
+from bot.findings.of_commits import JudgedCommit
 from bot.record.proof import (
     BaseComparison,
     CommitProof,
@@ -17,6 +16,7 @@ from bot.record.proof import (
 from bot.runner.folder import SavedAttempt
 from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner_api.runs import EarlierPush, JointBranchTarget
 from bot.toolchains.project_command import place_in_root
 from tests.runner.scripted.attempt import ITEM
 from tests.runner.scripted.repository import TOKEN, returning

@@ -5,12 +5,12 @@ Without one, the bot charges the attempt's whole allowance.
 
 import pytest
 
-from bot.features.runs.arguments import Beat, BeatResult
 from bot.runner.agents import supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing import mending
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import build_agent_failure_signature
+from bot.runner_api.runs import Beat, BeatResult
 from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio

@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.errors import Outage
-from bot.features.runs.arguments import JointBranchTarget
+from bot.basics.errors import Outage
 from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner_api.runs import JointBranchTarget
 from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio

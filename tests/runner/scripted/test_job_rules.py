@@ -5,9 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.features.runs.drop_arguments import RevertJob
-from bot.features.runs.merge_test_arguments import MergeTestJob, PullHead
-from bot.features.runs.pin_arguments import PinJob, PinJobLibrary
+from bot.basics.vocabulary import PinKind, PinStage
 from bot.record.pins import PinTrial
 from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
@@ -22,9 +20,11 @@ from bot.runner.pins.combination import Combination, CombinationBuilder
 from bot.runner.pins.merged_libraries import OutdatedPin
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
 from bot.runner.testing.baselines import prepare_base
+from bot.runner_api.drops import RevertJob
+from bot.runner_api.merge_tests import MergeTestJob, PullHead
+from bot.runner_api.pins import PinJob, PinJobLibrary
 from bot.text.issue_commits import BranchCommit
 from bot.toolchains.toolchain import Pin
-from bot.vocabulary import PinKind, PinStage
 from tests.runner.scripted.repository import HEAD, returning
 
 pytestmark = pytest.mark.anyio

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.runs.reviews.arguments import BeginReview, ReportReview, ReviewAllowance
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -13,6 +12,7 @@ from bot.runner.attempt.reviewing import booking
 from bot.runner.attempt.reviewing.job import ReviewJob
 from bot.runner.folder import SavedAttempt
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
+from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
 from tests.runner.scripted.repository import TOKEN
 
 pytestmark = pytest.mark.anyio

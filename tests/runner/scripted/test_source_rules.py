@@ -7,8 +7,6 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from bot.features.runs.arguments import SiblingRepository
-from bot.features.runs.merge_test_arguments import UserTestJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.jobs.head_merger import HeadMerger
 from bot.runner.jobs.kinds import user_test
@@ -19,6 +17,8 @@ from bot.runner.pins import combination, source_check
 from bot.runner.pins.combination import CombinationBuilder
 from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner_api.merge_tests import UserTestJob
+from bot.runner_api.runs import SiblingRepository
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.sources import NAMESAKE_WARNING
 from bot.toolchains.toolchain import Link, ProjectFiles

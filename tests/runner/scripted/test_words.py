@@ -4,13 +4,13 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from bot.features.claims.tools.arguments import Ask
-from bot.features.runs.arguments import JointBranchTarget
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import FailureSignature, may_be_outage
 from bot.runner.folder import SavedAttempt
 from bot.runner.github.pulls import PullTexts
 from bot.runner.publishing.names import mark_own_title
+from bot.runner_api.agent_tools import Ask
+from bot.runner_api.runs import JointBranchTarget
 from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio

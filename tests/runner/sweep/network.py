@@ -11,7 +11,8 @@ from functools import partial
 
 from starlette.responses import Response
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import Duration
 from bot.lab.runs.lab import TOKEN
 from bot.lab.sandbox.faults import ErrorStatus, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.routes import route_of
@@ -21,7 +22,6 @@ from bot.runner.github import sender as github
 from bot.runner.github import unclear_writes
 from bot.runner.publishing import joint_description
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import Duration
 
 LATE_SECONDS = 0.3
 GIT_PUSH = "git POST receive-pack"

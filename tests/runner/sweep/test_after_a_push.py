@@ -6,16 +6,16 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner_api import runs
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.system.tasks import cancel_and_wait
-from bot.vocabulary import RepoName
 from tests.choice import mark_long_except
 from tests.runner.machine import open_machine
 from tests.runner.sweep.network import GIT_PUSH, Network, Way, shorten_pauses

@@ -5,9 +5,9 @@ from contextlib import aclosing
 from dataclasses import replace
 from unittest.mock import patch
 
-from bot.features.drafts.table import list_open_drafts
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TAKE_JOB, TOGETHER
+from bot.basics.vocabulary import PinStage
+from bot.features.agents.runs.operations import TAKE_JOB, TOGETHER
+from bot.features.plans.drafts.table import list_open_drafts
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant
@@ -19,13 +19,13 @@ from bot.lab.sandbox.model.commits import tip
 from bot.record.draft import DraftPurpose
 from bot.runner.jobs import loop
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pin_trials import is_trial_due
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.repairs import list_flaw_names
-from bot.vocabulary import PinStage
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.sweep.network import Network
 from tests.runner.sweep.outcome import build_agent_script, describe_work

@@ -13,15 +13,15 @@ from random import Random
 
 import httpx
 
-from bot.features.merging.arguments import ListMerge
-from bot.features.merging.operations import LIST_OPERATION
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.demo.rest import asleep
 from bot.lab.runs.lab import PROFILE, REVIEWER, STILL_S, USER
 from bot.lab.sandbox import acts
 from bot.runner.slots import AgentRunner
+from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repairs import list_repair_causes, takes_remarks

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import shop
 from bot.lab.sandbox.stories.ecosystem import SeedUser
 from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.vocabulary import Permission
 from tests.choice import mark_long_except
 from tests.runner.machine import open_machine
 from tests.runner.sweep.network import shorten_pauses

@@ -12,12 +12,12 @@ import truststore
 
 from bot.api.rpc.caller import BotAddress, Unreachable
 from bot.api.rpc.client import HttpxRpcClient
+from bot.basics.errors import Misconfigured
 from bot.cli.main import main
 from bot.cli.up.model import find_model_fault
 from bot.config.research import ResearchSettings
 from bot.crews.settings import ModelSettings
-from bot.errors import Misconfigured
-from bot.features.drafts.research.clients import fetch_papers
+from bot.features.plans.drafts.research.clients import fetch_papers
 from bot.github.app_auth import ANONYMOUS
 from bot.github.client import HttpGitHub
 from bot.github.evidence.log_download import download_log

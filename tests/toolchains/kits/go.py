@@ -4,7 +4,7 @@ import zipfile
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.kit import Kit, require_client, write_files
 
 MODULE = "git.example.test/acme/lib.git"

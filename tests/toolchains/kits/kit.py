@@ -11,8 +11,8 @@ from typing import Self
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
-from bot.vocabulary import PinKind
 
 
 class Kit(ABC):

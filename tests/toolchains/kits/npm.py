@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.kit import Kit, require_program, write_files
 from tests.toolchains.kits.static_server import StaticServer, pack_files
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.vocabulary import PinKind
 from bot.system.places import get_venv_python
-from bot.vocabulary import PinKind
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.python import UNITTEST, PythonKit
 

@@ -1,6 +1,6 @@
 """The kits of pnpm, which have the packages and the registry of npm's."""
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.kit import require_client
 from tests.toolchains.kits.npm import NpmKit, format_manifest
 

@@ -3,7 +3,7 @@
 import sys
 from pathlib import Path
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.toolchains.kits.kit import Kit, write_files
 
 LIBRARY = "def double(number):\n    return number * 2\n"

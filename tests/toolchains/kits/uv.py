@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind
 from tests.programs import find_server_program
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.python import UNITTEST, PythonKit

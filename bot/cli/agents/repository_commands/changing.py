@@ -8,6 +8,7 @@ from functools import partial
 
 import click
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.agents.runner_folder import locate_runner_folder
@@ -15,11 +16,8 @@ from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.config.installation import is_in_agent_run
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.preflight.jobs import name_search
-from bot.features.preflight.operations import SEARCH
-from bot.features.preflight.report import BaseTest, CommandSearch, SearchRequest
-from bot.features.preflight.texts import list_accepting_words
+from bot.features.oversight.preflight.operations import SEARCH
+from bot.features.oversight.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
@@ -31,6 +29,8 @@ from bot.runner.testing.base_results import (
     has_base_commands,
     run_base_test,
 )
+from bot.runner_api.preflight import BaseTest, CommandSearch, SearchRequest
+from bot.runner_api.preflight_jobs import name_search
 from bot.system.terminal import format_command_line, has_terminal, shell_join
 
 POLL_INTERVAL_SECONDS = 0.25

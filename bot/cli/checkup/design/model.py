@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from bot.basics.vocabulary import Duration
 from bot.crews.settings import CrewSettings
 from bot.record.clients import ApiTokenGrant
 from bot.record.session import SessionId
 from bot.state.model import State
-from bot.vocabulary import Duration
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from functools import cache
 
+from bot.basics.vocabulary import IssueId
 from bot.cli.checkup.design.model import START_BOT_ADVICE, DesignFinding, FindingLevel, InspectedSetup, report_unchecked
 from bot.record.session import NoteConsistencyStrategy, SessionId
 from bot.state.cycles import find_cycles
@@ -10,7 +11,6 @@ from bot.state.feature_tables.sessions import LIMIT_WARNING_FRACTION, MAX_LOGGED
 from bot.state.model import State
 from bot.state.reachability import is_importing
 from bot.state.repo_settings import find_master_issues
-from bot.vocabulary import IssueId
 from bot.work.status import build_work_for_readers
 
 

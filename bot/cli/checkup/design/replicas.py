@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from itertools import accumulate
 from math import ceil
 
+from bot.basics.vocabulary import CheckLevel
 from bot.cli.checkup.design.model import (
     START_BOT_ADVICE,
     DesignFinding,
@@ -17,7 +18,6 @@ from bot.consensus.pbft.committee import compute_max_faulty, compute_quorum_size
 from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
 from bot.state.repo_settings import get_check_level
-from bot.vocabulary import CheckLevel
 
 _EXECUTOR = "executor"
 _NAME_GROUP_FOLDER_ADVICE = "Name the folder of the group's files with --group."

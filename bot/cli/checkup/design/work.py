@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 
-from bot.backoff import compute_backoff
+from bot.basics.backoff import compute_backoff
+from bot.basics.vocabulary import DAY, ItemKind, ItemState
 from bot.cli.checkup.design.model import START_BOT_ADVICE, DesignFinding, FindingLevel, InspectedSetup, report_unchecked
 from bot.config.crews import BUDGET_VARIABLES
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
@@ -10,7 +11,6 @@ from bot.crews.model_client import INITIAL_BACKOFF_SECONDS
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.vocabulary import DAY, ItemKind, ItemState
 
 APPEND_RETRY_SECONDS = 4
 """The time for which a member retries an append to the log."""

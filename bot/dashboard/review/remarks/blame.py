@@ -1,12 +1,12 @@
 """Finds the issue of a joint pull request whose work a line is."""
 
+from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.remarks.unsent import Line
-from bot.features.checks.review_data import NamedItem, PullReview
+from bot.features.oversight.review.data import NamedItem, PullReview
 from bot.github.files.patch_lines import list_patch_lines
 from bot.state.feature_tables.deliveries import list_pull_deliveries
-from bot.vocabulary import IssueId
 
 
 async def find_issue_of_line(line: Line, pull: IssueId, review: PullReview, parts: BotParts) -> NamedItem | None:

@@ -6,21 +6,21 @@ from functools import partial
 from bot.api.caller import Caller
 from bot.api.comments import is_by_ecos, is_by_person, is_worth_reading
 from bot.api.remarks import list_remarks
-from bot.bounded_cache import BoundedCache
+from bot.basics.bounded_cache import BoundedCache
+from bot.basics.vocabulary import IssueId, IssueRef
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.rows import RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.threads import SharedJobs
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import GHOST, to_actor, to_instant
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.model import State
 from bot.text.escape import unescape_github_text
-from bot.vocabulary import IssueId, IssueRef
 
 MAX_CACHED_CHARS = 5_000_000
 _ENTRY_CHARS = 1_000

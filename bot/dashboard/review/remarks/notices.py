@@ -4,10 +4,10 @@ from collections.abc import Sequence
 
 from bot.dashboard.page import Viewer
 from bot.dashboard.translation import Translations, message
-from bot.features.checks.issue_review import name_item
-from bot.features.claims.messages import PlanStillStopped
-from bot.features.claims.repairs.commands import RepairStopsMerge, RepairWaits
-from bot.features.claims.repairs.wishes import WishAccepted
+from bot.features.agents.claims.messages import PlanStillStopped
+from bot.features.agents.repairs.commands import RepairStopsMerge, RepairWaits
+from bot.features.agents.repairs.wishes import WishAccepted
+from bot.features.oversight.review.issue_review import name_item
 from bot.record.message import Message
 from bot.work.stops import find_stopped_plan
 

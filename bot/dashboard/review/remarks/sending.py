@@ -4,6 +4,8 @@ import asyncio
 from collections import defaultdict
 from dataclasses import dataclass, field, replace
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, Permission, UserId
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.blame import find_issue_of_line
 from bot.dashboard.review.remarks.notices import describe_sending
@@ -12,14 +14,13 @@ from bot.dashboard.review.remarks.unsent import NO_RIGHT, Remark, UnsentRemarks
 from bot.dashboard.review.rows import find_named_item
 from bot.dashboard.submitting import find_item_by_path, format_item_path, raise_if_refused, submit_for_decision
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
-from bot.features.checks.review import describe_review
-from bot.features.checks.review_data import NamedItem, PullReview
-from bot.features.claims.messages import PlanStillStopped
-from bot.features.claims.repairs.remarks import RemarksSubmitted, SentRemark
-from bot.features.claims.repairs.wishes import WishAccepted
-from bot.features.claims.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.split.wishes.inbounds import WishSubmitted
+from bot.features.agents.claims.messages import PlanStillStopped
+from bot.features.agents.repairs.remarks import RemarksSubmitted, SentRemark
+from bot.features.agents.repairs.wishes import WishAccepted
+from bot.features.agents.split.wishes.inbounds import WishSubmitted
+from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.oversight.review.builder import describe_review
+from bot.features.oversight.review.data import NamedItem, PullReview
 from bot.record.message import Message
 from bot.record.text import Span, Text, read_span
 from bot.state.feature_tables.drops import DROPS
@@ -28,7 +29,6 @@ from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import LinePlace
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
-from bot.vocabulary import IssueId, Permission, UserId
 from bot.work.stops import has_own_stop
 from bot.work.wishes import takes_wishes
 

@@ -5,6 +5,8 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.proofs import may_read_code
@@ -12,15 +14,13 @@ from bot.dashboard.review.remarks.comments import CommentFetcher
 from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
-from bot.errors import Outage
-from bot.features.claims.repairs.wishes import REMARK_KEY_PREFIX
-from bot.features.merging.selection import MAX_UNPACED_PULLS
+from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX
+from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
 from bot.state.model import State
 from bot.system.tasks import wait_for
-from bot.vocabulary import IssueId, Permission
 from bot.work.wishes import takes_wishes
 
 COMMENTS_TIMEOUT_SECONDS = 5.0

@@ -11,13 +11,13 @@ from typing import Annotated
 
 import msgspec
 
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Forbidden, Request, Viewer
 from bot.dashboard.review.store import NoteKind, NoteStore
 from bot.dashboard.submitting import PageOutdated, find_item_by_path
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
-from bot.vocabulary import IssueId, Permission
 
 MAX_UNSENT_REMARKS = 200
 NO_RIGHT = message("You need triage rights in each repository that this remark goes to.")

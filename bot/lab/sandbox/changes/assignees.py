@@ -3,13 +3,13 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant, UserId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about_item
 from bot.lab.sandbox.model.records import Issue, Repository, User
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.vocabulary import Instant, UserId
 
 MOST = 10
 """GitHub assigns an issue to at most ten people."""

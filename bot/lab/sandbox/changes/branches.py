@@ -3,6 +3,7 @@
 from contextlib import suppress
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.changes.issues import change_base, close_item
 from bot.lab.sandbox.changes.tell import about
@@ -12,7 +13,6 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import describe_deletion
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.vocabulary import Instant
 
 
 def delete_head(store: Store, by: By, pull: Issue, now: Instant) -> Change:

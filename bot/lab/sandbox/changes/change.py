@@ -3,10 +3,10 @@
 from dataclasses import asdict, dataclass
 from typing import Literal
 
+from bot.basics.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
 from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
 
 EffectKind = Literal[
     "comment-created", "comment-edited", "comment-deleted",

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.changes.issues import close_item
@@ -29,7 +30,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shapes.commit import push as push_shape
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 
 _KEYWORD = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?[ \t]+"
 _REPO = r"([\w-]+/[\w.-]+)"

@@ -5,6 +5,7 @@ Reviews and review comments are kinds of comments that only pull requests have.
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import CommentId, Instant, ItemKind
 from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.issues import check_body
@@ -19,7 +20,6 @@ from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of, pull_request, review_comment
 from bot.lab.sandbox.shapes.pull import review as review_shape
 from bot.record.comment import CommentKind, make_comment_id, split_comment_id
-from bot.vocabulary import CommentId, Instant, ItemKind
 
 
 def _check(body: str) -> None:

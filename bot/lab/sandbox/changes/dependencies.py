@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import Ends, about_both
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import Instant
 
 MOST_PER_RELATION = 50
 """The most blockers of an issue, and issues that one blocks.

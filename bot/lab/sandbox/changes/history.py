@@ -1,12 +1,12 @@
 """Adds what has happened to the history, whether or not an App hears of it."""
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant, IssueId
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.model.history import IssueEvent
 from bot.lab.sandbox.model.records import Stamp
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.vocabulary import Instant, IssueId
 
 _LISTED = ("closed", "reopened", "labeled", "unlabeled", "assigned", "unassigned", "ready_for_review")
 

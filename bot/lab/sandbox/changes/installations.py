@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import InstallationId, Instant, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.model.records import Installation, Repository, Stamp, User
 from bot.lab.sandbox.model.refusal import invalid
@@ -10,7 +11,6 @@ from bot.lab.sandbox.shapes.app import installation as installation_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import brief_repository
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.vocabulary import InstallationId, Instant, RepoId
 
 
 def _effect(store: Store, kind: EffectKind, one: Installation, by: By) -> Effect:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.tell import about, about_item
 from bot.lab.sandbox.model.branches import NewBranch, aimed, check_reopening, with_branch
@@ -11,7 +12,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import issue
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import repository
-from bot.vocabulary import Instant, IssueId, ItemKind, RepoId
 
 
 @dataclass(frozen=True, slots=True)

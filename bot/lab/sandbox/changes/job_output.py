@@ -1,9 +1,9 @@
 """What a job of GitHub Actions leaves behind: annotations and a log. It has no title and no summary."""
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.acts import EndWorkflow
 from bot.lab.sandbox.model.check_records import NEVER_STARTED, OUT_OF_TIME, Annotation
 from bot.lab.sandbox.shapes.timestamps import iso
-from bot.vocabulary import Instant
 
 _EXIT_CODE = "Process completed with exit code 1."
 _CANCELED = "The operation was canceled."

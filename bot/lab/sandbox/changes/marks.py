@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant, IssueId, UserId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about, about_item
 from bot.lab.sandbox.model.records import Issue, Label, Reaction, Repository, Target
@@ -9,7 +10,6 @@ from bot.lab.sandbox.model.refusal import invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.shapes.issue import label as label_shape
-from bot.vocabulary import Instant, IssueId, UserId
 
 
 def place_of(store: Store, target: Target) -> IssueId:

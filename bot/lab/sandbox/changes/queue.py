@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.code import brought, merged
 from bot.lab.sandbox.changes.tell import about
@@ -13,7 +14,6 @@ from bot.lab.sandbox.model.refusal import invalid, unfit
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.vocabulary import Instant, RepoId
 
 
 def _changed(store: Store, by: By, item: Issue, queue: tuple[Queued, ...]) -> Change:

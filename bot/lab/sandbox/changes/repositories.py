@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.installations import moved
 from bot.lab.sandbox.changes.issues import delete_item
@@ -11,7 +12,6 @@ from bot.lab.sandbox.model.refusal import invalid
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.user import folded, organization, simple_user
-from bot.vocabulary import Permission, RepoName, Visibility
 
 
 def _effect(store: Store, kind: EffectKind, repo: Repository, content: str, by: By) -> Effect:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import ItemKind, UserId
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.store import Store
@@ -11,7 +12,6 @@ from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import pull_request
 from bot.lab.sandbox.shapes.relation import shown_together
 from bot.lab.sandbox.shapes.repository import repository
-from bot.vocabulary import ItemKind, UserId
 
 
 def about(

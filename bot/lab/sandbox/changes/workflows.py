@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes import checks, job_output
 from bot.lab.sandbox.changes.change import By, Change, Effect
@@ -25,7 +26,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import ACTIONS, OTHER_CI
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.shapes.workflow import workflow, workflow_run
-from bot.vocabulary import Instant
 
 
 def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts.CiAct) -> Change:

@@ -7,6 +7,7 @@ from typing import Any, cast
 
 from immutables import Map
 
+from bot.basics.vocabulary import InstallationId, Instant, RepoId, UserId
 from bot.lab.sandbox.call import Call, Outcome, check_running
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.change import Effect
@@ -17,7 +18,6 @@ from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes import app as shapes
 from bot.lab.sandbox.shapes.repository import repository
 from bot.lab.sandbox.stories.seed import new_key, public_half
-from bot.vocabulary import InstallationId, Instant, RepoId, UserId
 
 TOKEN_LIFE_MS = 3_600_000
 _STRENGTH = {"read": 1, "write": 2, "admin": 3}

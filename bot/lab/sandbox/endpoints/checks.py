@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes import checks
@@ -13,7 +14,6 @@ from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.checks import annotation, check_run
 from bot.lab.sandbox.shapes.timestamps import instant
-from bot.vocabulary import Instant
 
 FIELDS = "actions completed_at conclusion details_url external_id name output started_at status"
 MOST_ANNOTATIONS, MOST_BUTTONS, MOST_TEXT = 50, 3, 65_535

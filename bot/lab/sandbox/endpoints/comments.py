@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from dataclasses import replace
 
+from bot.basics.vocabulary import CommentId
 from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes import comments
@@ -16,7 +17,6 @@ from bot.lab.sandbox.shapes.issue import comment as shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import review, review_comment
 from bot.record.comment import CommentKind, make_comment_id, split_comment_id
-from bot.vocabulary import CommentId
 
 
 def list_of_issue(call: Call) -> Outcome:

@@ -4,6 +4,7 @@ import re
 from base64 import urlsafe_b64decode
 from dataclasses import replace
 
+from bot.basics.vocabulary import ItemKind, Permission, RepoName
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.code import mark_ready
@@ -15,7 +16,6 @@ from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
 from bot.record.comment import CommentKind, make_comment_id, split_comment_id
-from bot.vocabulary import ItemKind, Permission, RepoName
 
 _MINIMIZE = re.compile(
     r"mutation\(\$id:ID!\)\{minimizeComment\(input:\{subjectId:\$id,classifier:OUTDATED\}\)"

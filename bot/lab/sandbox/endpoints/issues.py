@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoName, UserId
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed
 from bot.lab.sandbox.changes.assignees import assignable, set_assignees
 from bot.lab.sandbox.changes.change import Change
@@ -23,7 +24,6 @@ from bot.lab.sandbox.shapes.pull import listed_pull, pull_request
 from bot.lab.sandbox.shapes.repository import repository
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import simple_user
-from bot.vocabulary import IssueId, ItemKind, Permission, RepoName, UserId
 
 Step = Callable[[Store, Issue], Change]
 FIELDS = "assignee assignees body labels milestone title"

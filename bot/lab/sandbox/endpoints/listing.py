@@ -4,11 +4,11 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import TypeVar
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.call import Call
 from bot.lab.sandbox.model.records import Issue, User
 from bot.lab.sandbox.model.refusal import invalid
 from bot.lab.sandbox.shapes.timestamps import instant
-from bot.vocabulary import Instant
 
 T = TypeVar("T")
 Keys = Mapping[str, Callable[[T], tuple[int, int]]]

@@ -1,5 +1,6 @@
 """Reactions, labels and assignees: all have set semantics."""
 
+from bot.basics.vocabulary import Permission, UserId
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes import marks
 from bot.lab.sandbox.changes.assignees import set_assignees
@@ -12,7 +13,6 @@ from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.issue import label as label_shape
 from bot.lab.sandbox.shapes.issue import reaction as reaction_shape
-from bot.vocabulary import Permission, UserId
 
 
 def _target(call: Call) -> Target:

@@ -1,5 +1,6 @@
 """What pull requests have besides what issues have: files, commits, and rules for merging."""
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.code import MergeOptions, merge_base_into_branch, merge_pull
@@ -22,7 +23,6 @@ from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.user import simple_user
 from bot.lab.sandbox.workflow_rights import check_workflow_changes
-from bot.vocabulary import Permission
 
 
 def list_files(call: Call) -> Outcome:

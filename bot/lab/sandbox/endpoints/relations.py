@@ -1,5 +1,6 @@
 """Sub-issues and dependencies: the path names one issue by number, the body the other by its id."""
 
+from bot.basics.vocabulary import IssueId, ItemKind
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed
 from bot.lab.sandbox.changes import dependencies, sub_issues
 from bot.lab.sandbox.model.records import Issue
@@ -8,7 +9,6 @@ from bot.lab.sandbox.model.relations import Issues
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.issue import issue as shape
-from bot.vocabulary import IssueId, ItemKind
 
 
 def _subject(call: Call) -> Issue:

@@ -1,5 +1,6 @@
 """Repositories, users, and what a user may do in a repository."""
 
+from bot.basics.vocabulary import Permission, Visibility
 from bot.lab.sandbox.call import Call, Outcome, can_see
 from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.assignees import assignable
@@ -10,7 +11,6 @@ from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import full_repository, repository
 from bot.lab.sandbox.shapes.user import collaborator, full_organization, public_user, simple_user
-from bot.vocabulary import Permission, Visibility
 
 
 def show_repository(call: Call) -> Outcome:

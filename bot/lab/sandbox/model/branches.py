@@ -3,11 +3,11 @@
 import re
 from dataclasses import dataclass, field, replace
 
+from bot.basics.vocabulary import UserId
 from bot.lab.sandbox.model.commits import Draft, Files, ancestry, commit, is_default, parting, tip_of
 from bot.lab.sandbox.model.records import Branch, Issue, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, unfit
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import UserId
 
 _NO_NAME = re.compile(r"[\x00-\x20~^:?*\[\\]|\.\.|//|@\{|^[-/.]|[/.]$|^$")
 

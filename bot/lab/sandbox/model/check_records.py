@@ -1,7 +1,7 @@
 """Checks, workflows and the merge queue as frozen records; ``store.py`` keeps them."""
 
-from bot.frozen import dataclass
-from bot.vocabulary import Instant, IssueId, RepoId, UserId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, RepoId, UserId
 
 CONCLUSIONS = (
     "success", "failure", "neutral", "cancelled", "skipped", "timed_out", "action_required",

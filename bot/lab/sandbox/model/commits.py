@@ -8,12 +8,12 @@ from typing import Literal
 
 from immutables import Map
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.records import Commit, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import unfit
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.model.tree import Entry, Mode, Tree
-from bot.vocabulary import IssueId, RepoId
 
 Files = Mapping[str, bytes | Entry | None]
 """New contents or whole entries by path; None removes a file."""

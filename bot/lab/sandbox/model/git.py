@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Protocol
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, RepoId
 from bot.lab.sandbox.model.tree import Entry, Tree
-from bot.vocabulary import Instant, RepoId
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,9 +2,9 @@
 
 from immutables import Map
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId, RepoId, UserId
 from bot.lab.sandbox.model.records import Stamp
-from bot.vocabulary import Instant, IssueId, RepoId, UserId
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,12 +3,12 @@
 from dataclasses import dataclass
 from typing import Literal
 
+from bot.basics.vocabulary import Instant, RepoId, Visibility
 from bot.lab.sandbox.model.check_records import CheckRun, Required
 from bot.lab.sandbox.model.commits import changes, tip_of
 from bot.lab.sandbox.model.records import Branch, Issue, Ref, Repository
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import Instant, RepoId, Visibility
 
 PASSED = ("success", "neutral", "skipped")
 TRIAL_MERGE = 500

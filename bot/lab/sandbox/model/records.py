@@ -6,10 +6,20 @@ from typing import Literal
 
 from immutables import Map
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import (
+    CommentId,
+    DeliveryId,
+    InstallationId,
+    Instant,
+    IssueId,
+    ItemKind,
+    RepoId,
+    UserId,
+    Visibility,
+)
 from bot.lab.sandbox.model.git import Git
 from bot.lab.sandbox.model.tree import Tree, extract_files
-from bot.vocabulary import CommentId, DeliveryId, InstallationId, Instant, IssueId, ItemKind, RepoId, UserId, Visibility
 
 UserKind = Literal["User", "Bot", "Organization"]
 StateReason = Literal["completed", "not_planned", "duplicate", "reopened"]

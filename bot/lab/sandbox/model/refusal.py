@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
 
 DOCS = "https://docs.github.com/rest"
 STATUS_BY_BLOCK_REASON = {"dmca": 451, "tos": 403}

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from immutables import Map
 
-from bot.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId
 
 Issues = tuple[IssueId, ...]
 _Edges = Map[IssueId, Issues]

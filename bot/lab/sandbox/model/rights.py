@@ -1,8 +1,8 @@
 """Who may see and do what in a repository; a user's role is what GitHub calls ``role_name``."""
 
+from bot.basics.vocabulary import Permission, Visibility
 from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import Permission, Visibility
 
 
 def role_of(store: Store, user: User, repo: Repository) -> Permission:

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 
 from immutables import Map
 
-from bot.frozen import dataclass, field, replace
+from bot.basics.frozen import dataclass, field, replace
+from bot.basics.vocabulary import CommentId, DeliveryId, InstallationId, IssueId, Permission, RepoId, RepoName, UserId
 from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Queued, Required, WorkflowRun
 from bot.lab.sandbox.model.git import Git
 from bot.lab.sandbox.model.history import History
@@ -31,7 +32,6 @@ from bot.lab.sandbox.model.records import (
 )
 from bot.lab.sandbox.model.relations import Relations
 from bot.record.comment import CommentKind, split_comment_id
-from bot.vocabulary import CommentId, DeliveryId, InstallationId, IssueId, Permission, RepoId, RepoName, UserId
 
 FIRST_ID = 1_000_001
 

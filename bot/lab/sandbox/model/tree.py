@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from immutables import Map
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 
 class Mode(StrEnum):

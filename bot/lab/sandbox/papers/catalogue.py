@@ -7,7 +7,7 @@ from pathlib import Path
 
 import yaml
 
-from bot.frozen import dataclass
+from bot.basics.frozen import dataclass
 
 
 @dataclass(frozen=True, slots=True)

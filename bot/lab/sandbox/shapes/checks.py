@@ -3,6 +3,7 @@
 from dataclasses import asdict
 from urllib.parse import quote
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.check_records import Annotation, CheckRun, CommitStatus
 from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Commit, Issue
@@ -15,7 +16,6 @@ from bot.lab.sandbox.shapes.pull import brief_pull
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id
-from bot.vocabulary import RepoId
 
 ACTIONS = 15_368
 """The id of GitHub Actions, which owns the checks of workflows."""

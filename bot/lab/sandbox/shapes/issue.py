@@ -1,5 +1,6 @@
 """Issues, comments, labels and reactions."""
 
+from bot.basics.vocabulary import ItemKind
 from bot.lab.sandbox.model.records import Comment, Issue, Label, Reaction, Stamp, Target
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
@@ -10,7 +11,6 @@ from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import in_a_path, node_id, simple_user
 from bot.record.comment import build_comment_anchor
-from bot.vocabulary import ItemKind
 
 CONTENTS = ("+1", "-1", "laugh", "hooray", "confused", "heart", "rocket", "eyes")
 """Every reaction that GitHub has."""

@@ -2,7 +2,8 @@
 
 from dataclasses import replace
 
-from bot.errors import BrokenInvariant
+from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.commits import changes
 from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, lacks_approvals, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
@@ -15,7 +16,6 @@ from bot.lab.sandbox.shapes.repository import api_url, repository
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
 from bot.record.comment import build_comment_anchor, split_comment_id
-from bot.vocabulary import RepoId
 
 FORKS = 1_000_000_000
 """The id of a fork is made from those of its owner and of the repository."""

@@ -3,12 +3,12 @@
 Pull requests have none of them.
 """
 
+from bot.basics.vocabulary import IssueId, Visibility
 from bot.lab.sandbox.model.records import Repository
 from bot.lab.sandbox.model.relations import Issues
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url
-from bot.vocabulary import IssueId, Visibility
 
 
 def relations(store: Store, at: IssueId) -> Json:

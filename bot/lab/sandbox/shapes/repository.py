@@ -1,11 +1,11 @@
 """Repositories, in the one full form that satisfies each of GitHub's repository schemas."""
 
+from bot.basics.vocabulary import Visibility
 from bot.lab.sandbox.model.records import Repository
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import in_a_path, node_id, simple_user
-from bot.vocabulary import Visibility
 
 _LINKS = {
     "archive_url": "/{archive_format}{/ref}",

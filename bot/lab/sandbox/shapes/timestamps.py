@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 from functools import lru_cache
 
-from bot.vocabulary import Instant
+from bot.basics.vocabulary import Instant
 
 
 def iso(at: Instant) -> str:

@@ -4,11 +4,11 @@ import base64
 from functools import lru_cache
 from urllib.parse import quote
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox.model.records import User
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
-from bot.vocabulary import Permission
 
 _LINKS = {
     "followers_url": "/followers",

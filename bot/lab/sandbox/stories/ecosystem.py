@@ -6,10 +6,10 @@ This file only parses it. ``seed.py`` finds names that do not fit together.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
+from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 from bot.lab.sandbox.model.records import MAIN, MERGE_METHODS
 from bot.lab.sandbox.model.refusal import STATUS_BY_BLOCK_REASON
 from bot.lab.sandbox.stories.table import Table, each
-from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 
 _OF_PULLS = ("base", "head", "fork", "merged")
 _PAST = ("opened", "closed", "completed", "labels", "assignees", "comments")

@@ -11,14 +11,14 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueId, ItemKind, RepoId, UserId
 from bot.github.app_permissions import EVENTS, PERMISSIONS
 from bot.lab.sandbox.model.branches import NewBranch, with_branch
 from bot.lab.sandbox.model.records import App, Comment, Installation, Issue, Label, Links, Permissions, Repository, User
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedItem, SeedRepository
 from bot.lab.sandbox.stories.story import Story
-from bot.vocabulary import CommentId, InstallationId, Instant, IssueId, ItemKind, RepoId, UserId
 
 
 @dataclass(frozen=True, slots=True)

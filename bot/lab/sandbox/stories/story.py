@@ -12,16 +12,16 @@ from typing import Any
 
 import yaml
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Relation, Visibility
 from bot.config.document import UNINTENDED_COMMENT_ADVICE, Entry, find_number_read_as_comment, parse_document
 from bot.config.plain_text import NotTextError, read_text
-from bot.errors import Misconfigured
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, JOB_ENDINGS, STATES
 from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.stories.table import Table, each, table_of
 from bot.record.session import NoteConsistencyStrategy, NoteKind
-from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
 _CHOICES = {

@@ -9,8 +9,8 @@ from typing import Any
 import yaml
 from yaml.constructor import SafeConstructor
 
+from bot.basics.vocabulary import Instant
 from bot.config.document import Entry
-from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,11 +1,11 @@
 """The page "break things": a button for each fault that ecos must survive. GET shows it, POST causes the fault."""
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.control import Kill, smash
 from bot.lab.sandbox.web import forms, pages
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant
 
 
 def respond(world: World, request: Request, now: Instant, kill: Kill | None) -> Response:

@@ -3,12 +3,12 @@
 from collections.abc import Mapping
 from urllib.parse import parse_qsl
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.marks import reaction_by
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.people import carrier
-from bot.vocabulary import CommentId, IssueRef, RepoName
 
 
 def fields_of(body: bytes) -> dict[str, str]:

@@ -7,12 +7,12 @@ from dataclasses import replace
 from hashlib import sha256
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import Instant, Permission
 from bot.lab.sandbox.model.records import Authorization
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.web import forms, pages
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, Permission
 
 PATH = "/login/oauth/{step}"
 CODE_LIFE_MS = 600_000

@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, Permission, RepoName
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.journal import Entry
 from bot.lab.sandbox.markup import render
@@ -24,7 +25,6 @@ from bot.lab.sandbox.tour import Stop
 from bot.lab.sandbox.web.checklist import branch_of, checklist
 from bot.lab.sandbox.web.relatives import relatives, state_of
 from bot.lab.sandbox.web.timeline import timeline
-from bot.vocabulary import Instant, IssueId, ItemKind, Permission, RepoName
 
 HERE = Path(__file__).parent
 

@@ -8,7 +8,8 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Instant, UserId
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import App, User
 from bot.lab.sandbox.model.refusal import Refusal
@@ -16,7 +17,6 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.web import forms, pages, site
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, UserId
 
 OPEN = ("/settings/apps/new", "/organizations/")
 """The form with the manifest comes from a page of the App's future owner. It changes nothing yet."""

@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 from urllib.parse import quote
 
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.relations import Issues
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)

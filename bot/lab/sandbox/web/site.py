@@ -6,7 +6,8 @@ from dataclasses import replace
 from http.cookies import CookieError, SimpleCookie
 from urllib.parse import quote
 
-from bot.errors import UserMistake
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, RepoName
 from bot.lab.sandbox.acts import Act
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.refusal import Refusal, not_found
@@ -17,7 +18,6 @@ from bot.lab.sandbox.web import forms, pages
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 from bot.record.comment import build_comment_anchor
-from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, RepoName
 
 POLICY = (
     "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; "

@@ -3,13 +3,13 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.journal import Acted, Entry, Requested
 from bot.lab.sandbox.model.records import Issue, Target, User
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.web.relatives import Relative, written
 from bot.record.comment import build_comment_anchor
-from bot.vocabulary import Instant
 
 EMOJI = {
     "+1": "👍", "-1": "👎", "laugh": "😄", "hooray": "🎉",

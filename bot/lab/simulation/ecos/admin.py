@@ -8,8 +8,8 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from functools import partial
 
+from bot.basics.errors import Outage, UserMistake
 from bot.consensus.quorum import NodeId
-from bot.errors import Outage, UserMistake
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.ecos.fleet import Fleet

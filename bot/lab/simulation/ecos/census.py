@@ -6,6 +6,7 @@ Releases are numbered from 0. All run this code, but each has its own version an
 from collections import defaultdict
 from functools import cache
 
+from bot.basics.vocabulary import Index
 from bot.cluster.group.checkpoints import hash_state_in_thread
 from bot.cluster.group.versions import get_own_version
 from bot.cluster.raft.journal import to_node_id
@@ -19,7 +20,6 @@ from bot.record.entry import CommittedEntry
 from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State
-from bot.vocabulary import Index
 
 NOVELTY = codec.encode_as_proposal(InboxMarkedRead("nobody", Index(0), 0), "novelty")
 """An entry without an effect, of a kind that release 0 does not know."""

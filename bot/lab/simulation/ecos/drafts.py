@@ -7,10 +7,11 @@ approved by somebody with the right · crews: no step is repeated.
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
-from bot.features.drafts.facts import LINK_THEORY_ASPECT, CrewAnswered, DraftApproved, DraftAsked
-from bot.features.drafts.handlers import APPROVAL_PERMISSION, AUTO_UPDATE_PERMISSION
-from bot.features.drafts.inbounds import BRIEF_STEP
-from bot.features.drafts.messages import DraftProposed
+from bot.basics.vocabulary import DraftId, Index, IssueId, Permission, UserId
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, CrewAnswered, DraftApproved, DraftAsked
+from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION, AUTO_UPDATE_PERMISSION
+from bot.features.plans.drafts.inbounds import BRIEF_STEP
+from bot.features.plans.drafts.messages import DraftProposed
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos.watch import StartedCrew
@@ -19,7 +20,6 @@ from bot.record.action import Reply
 from bot.record.payload import Decided
 from bot.record.text import TextLookup
 from bot.text.section import find_section, hash_section_content, strip_sections
-from bot.vocabulary import DraftId, Index, IssueId, Permission, UserId
 
 Decisions = Mapping[Index, Decided]
 Step = tuple[DraftId, str]

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from bot.basics.vocabulary import Index, Term
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
 from bot.cluster.raft.journal import slot_to_entry, to_node_id
 from bot.consensus.raft.member import RaftMember
@@ -16,7 +17,6 @@ from bot.log.history import Change
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, ReplicaRole
 from bot.messaging.peers import MemberIdentity
 from bot.record.entry import CommittedEntry
-from bot.vocabulary import Index, Term
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,10 +3,10 @@
 from collections import Counter
 from pathlib import Path
 
+from bot.basics.errors import NewerLedger
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
-from bot.errors import NewerLedger
 from bot.lab.simulation.ecos.census import DISKS, GROUP
 from bot.lab.simulation.ecos.mesh import Packet
 from bot.lab.simulation.ecos.pipeline import Pipeline, Setup, SharedParts

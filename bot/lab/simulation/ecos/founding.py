@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from functools import partial
 
+from bot.basics.vocabulary import Index, ReplicaId, Term
 from bot.cluster.group import founding
 from bot.cluster.group.ownership import assign_ledger_owner
 from bot.cluster.group.roster import GROUP_ENTRY_KEY
@@ -20,7 +21,6 @@ from bot.record.entry import Proposal
 from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 from bot.record.payload import MembershipChanged, PolicyAdopted, Received, make_webhook_cause
 from bot.record.policy import Policy
-from bot.vocabulary import Index, ReplicaId, Term
 from bot.webhooks.translate import IgnoredDelivery, Texts, translate
 
 

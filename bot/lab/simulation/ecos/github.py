@@ -10,13 +10,13 @@ import jwt
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
+from bot.basics.vocabulary import DeliveryId, Instant
 from bot.github.port import Call, Outcome
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.timeline import BEGIN, SECOND, Micros, Timeline
-from bot.vocabulary import DeliveryId, Instant
 
 APP_ID = 4242
 SECRET = "of no use outside a simulation"

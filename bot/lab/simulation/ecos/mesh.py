@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from functools import partial
 
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh.mesh import MAX_SILENT_ROUNDS, PING_INTERVAL_SECONDS
 from bot.cluster.raft import wire
 from bot.consensus.quorum import NodeId
@@ -16,7 +17,6 @@ from bot.lab.simulation.event_loop import VirtualLoop
 from bot.lab.simulation.host import HEARD, Point, Program
 from bot.lab.simulation.world import World
 from bot.messaging.peers import MemberIdentity, MessageHandler, RequestHandler
-from bot.vocabulary import ReplicaId
 
 _HELLO, _CLOSED, _REVOKED = "hello", "closed", "revoked"
 

@@ -5,6 +5,7 @@ from functools import cache
 from operator import itemgetter
 from pathlib import Path
 
+from bot.basics.vocabulary import CommentId, IssueId, IssueRef, RepoName
 from bot.config.policy import parse_policy
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -16,7 +17,6 @@ from bot.lab.simulation.ecos.github import APP_ID, SECRET, GitHub, public_key
 from bot.lab.simulation.timeline import SECOND, Micros, Timeline
 from bot.record.policy import Policy
 from bot.text.section import copy_sections_to_other_body
-from bot.vocabulary import CommentId, IssueId, IssueRef, RepoName
 
 _ECOSYSTEM = Path(__file__).with_name("ecosystem.yml")
 _PEOPLE = ("anna", "tom", "rita", "stranger", "renobot")

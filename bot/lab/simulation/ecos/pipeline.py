@@ -1,4 +1,4 @@
-"""One process of a member: the parts of production, started and stopped in the order of ``bot/replica_lifecycle.py``.
+"""One process of a member: the parts of production, started and stopped in the order of ``bot/app/lifecycle.py``.
 
 Only the disk, and the connections to other members, to GitHub and to a crew are simulated.
 """
@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from bot.basics.errors import Misconfigured, NewerLedger, Outage
+from bot.basics.vocabulary import Index, Term
 from bot.cluster.group.changes import GroupAdmin
 from bot.cluster.group.member import GroupMember, require_agreed_version
 from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
@@ -18,7 +20,6 @@ from bot.cluster.raft.engine import MemberBootstrap
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Step
-from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.lab.sandbox.wire import Webhook
@@ -42,9 +43,8 @@ from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Attempting, Decided, Payload, make_webhook_cause
 from bot.record.policy import Policy
 from bot.record.text import SALT_BYTES
-from bot.replica import App, Replica
+from bot.replica.assembly import App, Replica
 from bot.state.model import State
-from bot.vocabulary import Index, Term
 from bot.webhooks.endpoint import COMMITTED, NOT_ADMITTED, WebhookEndpoint, WebhookSettings
 
 _LOST = 0.05

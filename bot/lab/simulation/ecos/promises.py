@@ -7,6 +7,7 @@ P1 what was answered 202 is in the log · P2 decided once · P3 shown once · P4
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
+from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.github.writes.marker import build_reply_marker, find_marker, is_roll_up_marker
 from bot.lab.sandbox.model.records import Comment
@@ -23,7 +24,6 @@ from bot.record.payload import Attempting, Decided, Done, Payload, Received, mak
 from bot.record.text import TextLookup
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
-from bot.vocabulary import Index
 
 
 def broken(agreed: list[CommittedEntry], world: World, watch: Watch, words: TextLookup) -> Iterator[Violation]:

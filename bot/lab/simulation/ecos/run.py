@@ -4,9 +4,10 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.consensus.quorum import NodeId
-from bot.errors import Outage
-from bot.features.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import Issue
@@ -34,7 +35,6 @@ from bot.record import codec
 from bot.record.payload import WebhookDeliveriesReconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.text.section import find_section
-from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.webhooks.endpoint import COMMITTED
 from bot.webhooks.translate.table import has_translator
 

@@ -2,10 +2,10 @@
 
 from dataclasses import dataclass, field
 
+from bot.basics.vocabulary import DeliveryId, DraftId, Index, Term
 from bot.consensus.quorum import NodeId
 from bot.crews.port import Job
 from bot.github.port import Call
-from bot.vocabulary import DeliveryId, DraftId, Index, Term
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,12 +4,13 @@ import asyncio
 from collections.abc import Coroutine, Mapping, Sequence
 from typing import Any
 
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import ReplicaId
 from bot.cluster.gossip import GOSSIP_TOPIC, TICK_SECONDS, GossipDriver, decode
 from bot.consensus.gossip.messages import MAX_GOSSIP_MESSAGE_BYTES, StreamId
 from bot.consensus.gossip.peer_state import SUSPICION_TIMEOUT_MS
 from bot.consensus.gossip.port import Health
 from bot.consensus.quorum import NodeId
-from bot.errors import Outage
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.ecos.engine import ProcessTime
@@ -19,7 +20,6 @@ from bot.lab.simulation.host import Host, Hosts, Program
 from bot.lab.simulation.options import MILLI
 from bot.lab.simulation.world import World
 from bot.messaging.peers import MemberIdentity
-from bot.vocabulary import ReplicaId
 
 Written = dict[StreamId, list[bytes]]
 

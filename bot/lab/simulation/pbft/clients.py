@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Coroutine, Iterator
 from typing import Any
 
+from bot.basics.vocabulary import Term
 from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.pbft.storage import RecordKind
 from bot.lab.simulation.dice import Dice
@@ -17,7 +18,6 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import TextsErased
 from bot.record.text import Text, make_salted_text
-from bot.vocabulary import Term
 
 _ALL = 2**31
 

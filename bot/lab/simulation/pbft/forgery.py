@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from hashlib import blake2s
 
+from bot.basics.frozen import replace
 from bot.cluster.pbft.requests import encode_request
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.checker import FALSE
 from bot.record.entry import Proposal

@@ -4,11 +4,12 @@ from collections import deque
 from collections.abc import Sequence
 from functools import partial
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant, ReplicaId
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.quorum import NodeId
-from bot.frozen import replace
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.pbft.forgery import Forger
@@ -16,7 +17,6 @@ from bot.lab.simulation.pbft.members import Group, Process
 from bot.lab.simulation.pbft.setup import Lie
 from bot.lab.simulation.world import World
 from bot.record.entry import Proposal
-from bot.vocabulary import Instant, ReplicaId
 
 _KEPT = 500
 """Messages and requests that it keeps to repeat them."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import cast
 
+from bot.basics.vocabulary import Instant, ReplicaId, Term
 from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings
 from bot.cluster.pbft.requests import to_pbft_replica_id
 from bot.consensus.pbft.committee import Committee
@@ -25,7 +26,6 @@ from bot.log.history import Change
 from bot.messaging.peers import MemberIdentity, MessageHandler, Peers
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
-from bot.vocabulary import Instant, ReplicaId, Term
 
 TWIN = 10
 """The second host of replica 3 is host 13."""

@@ -5,13 +5,6 @@ from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
 
 from bot.crews.strict_json import MalformedJson
-from bot.features.runs.reviews.answer import (
-    LineCounts,
-    list_named_paths,
-    list_unproven_criteria,
-    read_review_answer,
-    verify_places,
-)
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.readings import ANSWER_FILE, ReadingOrder
@@ -20,6 +13,13 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.reviewing.booking import NotReviewed
 from bot.runner.attempt.reviewing.prompt import render_correction_prompt
 from bot.runner.reading.agent import ReadingAgent
+from bot.runner_api.review_answer import (
+    LineCounts,
+    list_named_paths,
+    list_unproven_criteria,
+    read_review_answer,
+    verify_places,
+)
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_ANSWERS = 2

@@ -4,8 +4,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.arguments import RunnerJob
+from bot.basics.vocabulary import Language
 from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview
 from bot.runner.agents.launch import LaunchJob, list_secret_values
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -21,10 +20,11 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.runs import RunnerJob
 from bot.system.files import remove_tree
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
-from bot.vocabulary import Language
 
 MAX_DECISION_CHARS = 1_000
 

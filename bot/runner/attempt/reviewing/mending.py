@@ -3,10 +3,9 @@
 from contextlib import suppress
 from dataclasses import replace
 
-from bot import frozen
-from bot.errors import Outage
-from bot.features.claims.tools.arguments import ContextReport
-from bot.features.runs.verdicts.rule import has_objections
+from bot.basics import frozen
+from bot.basics.errors import Outage
+from bot.findings.of_commits import has_objections
 from bot.record.proof import ModelReview
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -22,6 +21,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import format_block_quote
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
+from bot.runner_api.agent_tools import ContextReport
 from bot.text.agent_reports import (
     CHANGED_TESTS_PREFIX,
     OBJECTION_PREFIX,

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.features.claims.tools.arguments import ContextReport
+from bot.basics.vocabulary import Language
 from bot.record.proof import (
     BaseComparison,
     CommitProof,
@@ -15,9 +15,9 @@ from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner.prompts.task import format_block_quote, render_vouched_context
 from bot.runner.testing.wording import take_last_lines
+from bot.runner_api.agent_tools import ContextReport
 from bot.text.agent_reports import DECISION_PREFIX
 from bot.text.criteria import is_shared_criterion
-from bot.vocabulary import Language
 
 DIFF_FILE = f"{INPUT_FOLDER}/change.diff"
 MAX_QUOTED_DIFF_CHARS = 30_000

@@ -3,9 +3,8 @@
 from contextlib import suppress
 from dataclasses import replace
 
-from bot import frozen
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.claims.tools.arguments import ContextReport
+from bot.basics import frozen
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -23,6 +22,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.saved_reviews import SavedReviews
+from bot.runner_api.agent_tools import ContextReport
 
 MAX_REVIEWS = 3
 """The reviews of one attempt: one before the author's round, one after it, and one after a person's push."""

@@ -3,14 +3,14 @@
 import asyncio
 from dataclasses import dataclass, replace
 
-from bot.errors import EcosError
-from bot.features.preflight.jobs import BaseState, BaseTestResult
-from bot.features.preflight.report import BaseTest
-from bot.features.runs.jobs.arguments import MACHINE_PROFILE
+from bot.basics.errors import EcosError
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import digest_conditions, fetch_default_branch, has_base_commands, run_base_test
+from bot.runner_api.jobs import MACHINE_PROFILE
+from bot.runner_api.preflight import BaseTest
+from bot.runner_api.preflight_jobs import BaseState, BaseTestResult
 
 
 @dataclass(slots=True)

@@ -4,9 +4,7 @@ import platform
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.errors import EcosError, UserMistake
-from bot.features.preflight.jobs import SearchOrder, SearchResult
-from bot.features.preflight.report import CommandResult
+from bot.basics.errors import EcosError, UserMistake
 from bot.record.draft import CrewFault
 from bot.record.readings import ReadingOrder
 from bot.runner.agents.command_lines import format_command_lines
@@ -23,6 +21,8 @@ from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
 from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner_api.preflight import CommandResult
+from bot.runner_api.preflight_jobs import SearchOrder, SearchResult
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
 

@@ -3,14 +3,9 @@
 import time
 from functools import partial
 
-from bot.features.runs.merge_test_arguments import (
-    MAX_NAMED_FAILURES,
-    MergeTestJob,
-    ReportedOutcome,
-    ReportMergeTest,
-)
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS, LockPatches
+from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.pins import PinTrial
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
@@ -27,7 +22,13 @@ from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
-from bot.vocabulary import IssueRef, RepoName
+from bot.runner_api.merge_tests import (
+    MAX_NAMED_FAILURES,
+    MergeTestJob,
+    ReportedOutcome,
+    ReportMergeTest,
+)
+from bot.runner_api.pins import LockPatches
 
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
     "passed": "passes its tests",

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from bot.features.runs.pin_arguments import PassedTests, PinJob, PinTarget
+from bot.basics.vocabulary import IssueRef, PinStage, RepoName
 from bot.record.pins import KeptPin
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -30,8 +30,8 @@ from bot.runner.testing.baselines import Baseline, run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
+from bot.runner_api.pins import PassedTests, PinJob, PinTarget
 from bot.toolchains.table import is_install_command
-from bot.vocabulary import IssueRef, PinStage, RepoName
 
 
 @dataclass(slots=True)

@@ -3,8 +3,7 @@
 import asyncio
 from pathlib import Path
 
-from bot.errors import Misconfigured, Outage, UserMistake
-from bot.features.runs.plan_review.arguments import PlanReviewJob
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
@@ -16,6 +15,7 @@ from bot.runner.jobs.plan_review.prompt import render_plan_prompt
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
+from bot.runner_api.plan_reviews import PlanReviewJob
 
 
 async def run_job(session: JobSession) -> None:

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import msgspec
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
 from bot.runner.agents import launch

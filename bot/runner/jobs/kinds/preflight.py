@@ -9,13 +9,11 @@ from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.basics.errors import Misconfigured
+from bot.basics.vocabulary import RepoName
 from bot.config.variables import get_data_dir
-from bot.errors import Misconfigured
-from bot.features.preflight.jobs import BaseState, MachineOrder, MachineReport
-from bot.features.preflight.report import BaseTest, PlannedReviewer, PreflightFinding, Problem
-from bot.features.preflight.rights import check_token_scopes
-from bot.features.preflight.tools.time_limit import run_quick_check
-from bot.features.runs.jobs.arguments import MACHINE_PROFILE
+from bot.features.oversight.preflight.rights import check_token_scopes
+from bot.features.oversight.preflight.tools.time_limit import run_quick_check
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
@@ -28,9 +26,11 @@ from bot.runner.parts import RunnerParts
 from bot.runner.profiles.recorded import load_local_script, load_recorded_profile
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
+from bot.runner_api.jobs import MACHINE_PROFILE
+from bot.runner_api.preflight import BaseTest, PlannedReviewer, PreflightFinding, Problem
+from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.vocabulary import RepoName
 
 MAX_PARALLEL_REPOSITORIES = 8
 _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", re.IGNORECASE)

@@ -7,8 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.features.runs.drop_arguments import ReportRevert, RevertJob, RevertOutcome
-from bot.features.runs.pin_arguments import PassedTests
+from bot.basics.vocabulary import IssueRef, Language, RepoName
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.author import SigningFailed, UserCommitMaker
@@ -31,9 +30,10 @@ from bot.runner.parts import RunnerEvent
 from bot.runner.publishing.joint_description import strike_issue_section
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
+from bot.runner_api.drops import ReportRevert, RevertJob, RevertOutcome
+from bot.runner_api.pins import PassedTests
 from bot.system.terminal import shell_join
 from bot.text.issue_commits import DROP_TRAILER, BranchCommit, find_issue_commits, list_commits_in_effect
-from bot.vocabulary import IssueRef, Language, RepoName
 
 
 async def run_job(session: JobSession) -> None:

@@ -6,9 +6,7 @@ The repository's own installer fetches the library, from a copy whose default br
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.features.runs.arguments import SiblingRepository
-from bot.features.runs.merge_test_arguments import MAX_NAMED_FAILURES, ReportUserTest, UserTestJob
-from bot.features.runs.pin_arguments import MAX_COMMAND_CHARS
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -25,6 +23,8 @@ from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
+from bot.runner_api.merge_tests import MAX_NAMED_FAILURES, ReportUserTest, UserTestJob
+from bot.runner_api.runs import SiblingRepository
 
 _CHECKOUT_NAME = "user"
 _OUTCOME_TEXTS = {"passed": "has no new failure", "failed": "fails"}

@@ -2,13 +2,13 @@
 
 from functools import partial
 
-from bot.features.runs.verdicts.arguments import VerdictJob
-from bot.features.runs.verdicts.rule import judge_issue
-from bot.features.runs.verdicts.wording import word_verdict
+from bot.basics.vocabulary import IssueRef, Language, RepoName
+from bot.findings.of_commits import judge_issue
+from bot.findings.wording import word_verdict
 from bot.runner.github.description_edits import edit_description
 from bot.runner.jobs.session import JobSession
 from bot.runner.publishing.description import replace_verdicts
-from bot.vocabulary import IssueRef, Language, RepoName
+from bot.runner_api.verdicts import VerdictJob
 
 
 async def run_job(session: JobSession) -> None:

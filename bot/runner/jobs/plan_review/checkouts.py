@@ -3,7 +3,6 @@
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from bot.features.runs.plan_review.arguments import PlanReviewJob
 from bot.record.readings import InputFile, ReadingCheckout, ReadingJob
 from bot.runner.attempt.reviewing.agent_files import is_agent_file
 from bot.runner.attempt.reviewing.change import ReviewedChange, count_lines, cut_diff
@@ -13,6 +12,7 @@ from bot.runner.jobs.plan_review.prompt import PLAN_FILE
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.scratch import ScratchFolder
 from bot.runner.testing.earlier_tests.tree import replace_entries
+from bot.runner_api.plan_reviews import PlanReviewJob
 from bot.text.credential_files import is_likely_credential_path
 
 

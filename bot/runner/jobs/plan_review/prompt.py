@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from bot.features.runs.plan_review.arguments import PlanReviewJob
+from bot.basics.vocabulary import Language
 from bot.record.readings import INPUT_FOLDER
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.prompts.noise import NoiseFilter
 from bot.runner.prompts.task import format_block_quote
-from bot.vocabulary import Language
+from bot.runner_api.plan_reviews import PlanReviewJob
 
 PLAN_FILE = "plan.md"
 MAX_QUOTED_PLAN_CHARS = 30_000

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 
-from bot.frozen import replace
+from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.git.program import Git
 from bot.runner.testing.comparison import NewFailure, compare_runs

@@ -4,7 +4,7 @@ import time
 from collections.abc import Awaitable
 from dataclasses import dataclass, replace
 
-from bot.errors import Outage
+from bot.basics.errors import Outage
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import CheckoutTarget

@@ -3,9 +3,8 @@
 import dataclasses
 from contextlib import suppress
 
-from bot.errors import Outage
-from bot.features.runs.arguments import RunnerJob
-from bot.frozen import replace
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
@@ -15,6 +14,7 @@ from bot.runner.testing.earlier_tests.places import read_changed_places
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.results import SuiteRun
+from bot.runner_api.runs import RunnerJob
 from bot.toolchains.suites.conventions import RunReport
 
 

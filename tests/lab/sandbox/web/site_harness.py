@@ -2,10 +2,10 @@
 
 from urllib.parse import urlencode
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox.web import site
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import START
 
 WAZAA = RepoName("gerivdb", "WAZAA")

@@ -6,12 +6,12 @@ from urllib.parse import urlencode
 import httpx
 import pytest
 
+from bot.basics.vocabulary import Instant, RepoName
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.control import Kill
 from bot.lab.sandbox.web import breaking
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant, RepoName
 from tests.lab.sandbox.client import START, Client, payloads
 
 pytestmark = pytest.mark.slow

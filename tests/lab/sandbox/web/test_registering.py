@@ -8,11 +8,11 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
 
+from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.endpoints.apps import CODE_LIFE_MS
 from bot.lab.sandbox.web import registering
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import Instant
 from tests.lab.sandbox.client import START, Client, app_jwt, events
 
 pytestmark = pytest.mark.slow

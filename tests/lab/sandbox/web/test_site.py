@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, Instant, IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, Instant, IssueRef, RepoName
 from tests.lab.sandbox.client import START, Client
 from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 

@@ -5,10 +5,10 @@ import re
 
 import pytest
 
+from bot.basics.vocabulary import CommentId, IssueId, IssueRef
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Response
 from bot.lab.sandbox.world import World
-from bot.vocabulary import CommentId, IssueId, IssueRef
 from tests.lab.sandbox.client import START, Client, events
 from tests.lab.sandbox.web.site_harness import PAGE, WAZAA, get, post, text
 

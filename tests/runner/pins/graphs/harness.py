@@ -10,13 +10,13 @@ from pathlib import Path
 from pprint import pformat
 from unittest.mock import patch
 
-from bot.features.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
-from bot.features.runs import arguments as runs
-from bot.features.runs.operations import TOGETHER
+from bot.features.agents.runs.operations import TOGETHER
+from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.lab.runs.lab import shop
 from bot.lab.runs.scripts import Step
 from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner_api import runs
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import open_machine

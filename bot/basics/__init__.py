@@ -1,0 +1,1 @@
+"""The types, errors and small tools that all packages share."""

@@ -1,0 +1,1 @@
+"""How plans become issues, and how issues get to agents and back."""

@@ -1,0 +1,98 @@
+"""Registers claims, holds, discoveries and offers with the core."""
+
+from bot.features.agents.claims import (
+    activity,
+    expiry,
+    hold_facts,
+    instances,
+    issue_events,
+    offers,
+    paths,
+    rules,
+    transfer,
+    writes,
+)
+from bot.features.agents.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
+from bot.features.agents.claims.discoveries import filing, placing, rediscovery
+from bot.features.agents.claims.events import EVENTS
+from bot.features.agents.claims.facts import EXPIRED_CLAIMS, FOLDS, NOTES
+from bot.features.agents.claims.holds import answers, calls, confirmation, ending, recognition
+from bot.features.agents.claims.holds import events as hold_events
+from bot.features.agents.claims.holds import texts as hold_texts
+from bot.features.agents.claims.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
+from bot.state.feature_tables.claims import CLAIM_TABLES, GIVEN_BACK_BY
+from bot.state.feature_tables.holds import HOLD_TABLES
+
+CLAIMING = Feature(
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
+    folds=(
+        *FOLDS,
+        filing.FOLD,
+        placing.FOLD,
+        rediscovery.FOLD,
+        *hold_facts.FOLDS,
+        instances.FOLD,
+        paths.FOLD,
+        *offers.FOLDS,
+    ),
+    tables=(
+        *CLAIM_TABLES,
+        *HOLD_TABLES,
+        filing.PENDING_LINKS,
+        filing.DISCOVERED_ISSUES,
+        NOTES,
+        EXPIRED_CLAIMS,
+        GIVEN_BACK_BY,
+        paths.CLAIMED_PATHS,
+        AGENTS,
+        CONSENTS,
+        filing.FILING_TIMES,
+        PROFILES,
+        offers.OFFERS,
+        offers.OFFER_ROUNDS,
+    ),
+    message_renderers=(*MESSAGE_RENDERERS, *hold_texts.MESSAGE_RENDERERS),
+    log_descriptions=(
+        *LOG_DESCRIPTIONS,
+        *filing.LOG_DESCRIPTIONS,
+        *placing.LOG_DESCRIPTIONS,
+        *rediscovery.LOG_DESCRIPTIONS,
+        *hold_texts.LOG_DESCRIPTIONS,
+        *ending.LOG_DESCRIPTIONS,
+        instances.LOG_DESCRIPTION,
+        *paths.LOG_DESCRIPTIONS,
+        *offers.LOG_DESCRIPTIONS,
+    ),
+    write_kinds=(*writes.WRITE_KINDS, filing.WRITE_KIND, ending.WRITE_KIND, confirmation.WRITE_KIND),
+    maintained_aspects=(writes.KEPT_LABEL,),
+    receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
+    rules=(
+        instances.move_claim_to_calling_instance,
+        paths.record_reported_paths,
+        rules.decide_work_call,
+        calls.decide_block_or_ask,
+        recognition.recognise_question,
+        answers.track_answers,
+        placing.declare_pending_links,
+        rediscovery.link_found_discovery,
+        activity.track_claim_activity,
+        expiry.decide_automatic_changes,
+        offers.decide_staffing_change,
+        transfer.record_copied_notes,
+    ),
+    decision_inputs=(
+        activity.NEEDS,
+        transfer.NEEDS,
+        calls.NEEDS,
+        answers.NEEDS,
+        recognition.NEEDS,
+        placing.NEEDS,
+        rediscovery.NEEDS,
+    ),
+    workers=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
+    final_rules=(writes.list_claim_actions, ending.list_question_end_edits),
+    event_sources=(*EVENTS, hold_events.EVENTS, *issue_events.EVENTS),
+)

@@ -1,0 +1,32 @@
+"""Closes an issue as completed that needs no change: once a person has confirmed that, or in a batch at once.
+
+Its question stays open until the issue is closed, so no agent starts meanwhile, and a refused write hides nothing.
+"""
+
+from bot.basics.vocabulary import IssueId, TextId
+from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.say.audience import Audience
+from bot.record.action import Action
+from bot.record.kind import kind
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+
+
+@kind("close-unchanged")
+class CloseUnchanged(Action):
+    """The action that closes ``item``, which by ``question`` needs no change."""
+
+    item: IssueId
+    question: TextId
+
+
+def _is_still_unconfirmed(action: CloseUnchanged, audience: Audience) -> bool:
+    """Return whether nobody has answered the question or closed the issue since."""
+    question = find_unconfirmed_no_change(action.item, audience.state)
+    return question is not None and question.text == action.question
+
+
+WRITE_KIND = define_state_write(
+    CloseUnchanged,
+    is_due=_is_still_unconfirmed,
+    describe=lambda action, log: f"close {log.format_item(action.item)}, which needs no change",
+)

@@ -1,0 +1,45 @@
+"""Moves a claim to the instance of its agent that uses its token, as when work goes on in a new worktree."""
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.agents.claims.facts import ClaimRenewed
+from bot.features.agents.claims.inbounds import WorkCalled
+from bot.features.agents.claims.rules import is_called_by_holder
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.inbound import Inbound
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@kind("claim-moved")
+class ClaimMoved(Fact):
+    """The fact that another instance of the same agent now holds the claim on ``item``."""
+
+    item: IssueId
+    instance: str
+
+
+def move_claim_to_calling_instance(inbound: Inbound, situation: Situation) -> Decision:
+    """Move and renew a claim if another instance of its agent makes a call with the claim's token."""
+    if not isinstance(inbound, WorkCalled):
+        return EMPTY_DECISION
+    claim = CLAIMS.of(situation.known).get(inbound.item)
+    if claim is None or claim.holder.is_same(inbound.by) or not is_called_by_holder(inbound, claim):
+        return EMPTY_DECISION
+    return Decision((ClaimMoved(inbound.item, inbound.by.instance), ClaimRenewed(inbound.item)))
+
+
+def _fold_claim_moved(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:
+    if claim := CLAIMS.of(branch).get(fact.item):
+        holder = replace(claim.holder, instance=fact.instance)
+        CLAIMS.put(branch, fact.item, replace(claim, holder=holder), index)
+
+
+FOLD = FactFold(ClaimMoved, _fold_claim_moved)
+LOG_DESCRIPTION = LogDescription(
+    ClaimMoved, lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance"
+)

@@ -1,0 +1,255 @@
+"""Renders the replies about claims, both for threads and for agents, and the descriptions for `ecos why`."""
+
+from functools import partial
+
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.claims import facts
+from bot.features.agents.claims.barriers import WorkBarred
+from bot.features.agents.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
+from bot.features.agents.claims.inbounds import AgentChanged, ClaimDue, ClaimInterrupted, ClaimRefused, WorkCalled
+from bot.features.agents.claims.messages import (
+    ClaimedEarly,
+    ClaimEnding,
+    ClaimLost,
+    ConsentNoted,
+    PlanStillStopped,
+    ReadyShown,
+    WorkRefusalReason,
+    WorkRefused,
+)
+from bot.features.agents.claims.offers import get_offered_worker
+from bot.features.agents.claims.rules import MAX_NOTES_PER_ISSUE, list_reasons_not_ready
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.wording import format_day, format_minute
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+from bot.text.templates import Markdown, MessageTemplates
+from bot.work.ranking import (
+    MAX_COUNTED_DEPENDENTS,
+    ItemFilter,
+    ItemsByStatus,
+    RankedItem,
+    find_open_items,
+    group_by_status,
+)
+from bot.work.status import WorkModel
+from bot.work.stops import find_stopped_plan
+from bot.work.texts import ItemNamer, render_reasons, render_who_took_issue
+
+TEXTS = MessageTemplates(__file__)
+MAX_READY_ROWS = 10
+"""The maximum number of issues that the reply to ``/ecos ready`` lists."""
+
+
+def render_rank_reasons(ranked: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH) -> Markdown:
+    """Render the reasons for an item's position in the list of ready issues."""
+    return TEXTS[language].why(
+        frees=ranked.frees,
+        more=ranked.frees >= MAX_COUNTED_DEPENDENTS,
+        path=ranked.path,
+        plan=name(ranked.plan) if ranked.plan else "",
+        priority=ranked.priority,
+        since=format_day(ranked.created),
+    )
+
+
+def render_work_refusal(
+    message: WorkRefused,
+    work: WorkModel,
+    name: ItemNamer,
+    language: Language = Language.ENGLISH,
+    *,
+    is_comment: bool = False,
+) -> Markdown:
+    shows_reasons = message.reason in (
+        WorkRefusalReason.BLOCKED,
+        WorkRefusalReason.NOT_READY,
+        WorkRefusalReason.UNFINISHED,
+    )
+    list_reasons = (
+        work.find_reasons_against_closing
+        if message.reason is WorkRefusalReason.UNFINISHED
+        else partial(list_reasons_not_ready, work=work)
+    )
+    refusal = TEXTS[language].refused(
+        reason=message.reason.value,
+        name=name(message.item),
+        status=render_who_took_issue(message.taken, language) if message.taken else "",
+        stage=message.taken.stage.value if message.taken else "",
+        reasons=render_reasons(list_reasons(message.item), name, language) if shows_reasons else "",
+        most=MAX_FILED_ISSUES_PER_DAY if message.reason is WorkRefusalReason.BUDGET else MAX_NOTES_PER_ISSUE,
+    )
+    if message.reason is WorkRefusalReason.NOT_HOLDER and find_stopped_plan(message.item, work):
+        return Markdown(" ").join(
+            (refusal, render_plan_stop(message.item, work, name, language, is_comment=is_comment))
+        )
+    return refusal
+
+
+def render_barrier_refusal(
+    message: WorkBarred, state: State, name: ItemNamer, language: Language = Language.ENGLISH
+) -> Markdown:
+    return TEXTS[language].barred(name=name(message.item), why=_render_barrier_reason(message, state, language))
+
+
+def render_skipped_issues(first: WorkBarred, count: int, names: list[Markdown], state: State) -> str:
+    """Render the sentence that ``count`` issues were skipped because of the same barrier as in ``first``.
+
+    ``names`` are the names of the best ranked of these issues.
+    """
+    listed = ", ".join(map(str, names)) + (", …" if count > len(names) else "")
+    return f"Skipped {count} ({listed}): {_render_barrier_reason(first, state, Language.ENGLISH)}"
+
+
+def _render_barrier_reason(message: WorkBarred, state: State, language: Language) -> Markdown:
+    label = state.policy.agent_rules.runner_label or ""
+    return TEXTS[language].barrier(barrier=message.barrier.value, agent=message.agent, label=label)
+
+
+def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
+    if not audience.can_see_item(message.item):
+        return TEXTS[audience.language].gone()
+    return render_barrier_refusal(message, audience.state, audience.render_item_link, audience.language)
+
+
+def render_plan_stop(
+    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH, *, is_comment: bool = False
+) -> Markdown:
+    """Render the sentences that point from ``item`` to its stopped plan. The plan may have been released since."""
+    plan = find_stopped_plan(item, work)
+    ref = str(get_issue_ref(work.state, plan)) if plan else ""
+    command = f"/ecos release {ref}" if is_comment else f"ecos release '{ref}'"
+    return TEXTS[language].plan_stopped(plan=name(plan) if plan else "", command=command)
+
+
+def render_early_claim_warning(
+    item: IssueId, work: WorkModel, name: ItemNamer, language: Language = Language.ENGLISH
+) -> Markdown:
+    """Render the warning for a person who claimed ``item`` although it is not ready."""
+    reasons = render_reasons(list_reasons_not_ready(item, work), name, language)
+    return TEXTS[language].early(name=name(item), reasons=reasons)
+
+
+def _rank_selected_issues(message: ReadyShown, audience: Audience) -> ItemsByStatus:
+    """Sort the open issues that ``message`` selects by their status, and rank the ready ones."""
+    work = audience.work
+    selection = ItemFilter(None, message.labels, message.without)
+    return group_by_status(
+        (item for item in find_open_items(work, message.plan) if selection.matches(item, work.state)), work
+    )
+
+
+def _render_ready_row(ranked: RankedItem, audience: Audience) -> Markdown:
+    name = audience.render_item_link(ranked.item) + audience.render_title(ranked.item)
+    worker = get_offered_worker(ranked.item, audience.state)
+    offer = (TEXTS[audience.language].offered(worker=worker),) if worker else ()
+    return Markdown(" · ").join(
+        (name, *offer, render_rank_reasons(ranked, audience.render_item_link, audience.language))
+    )
+
+
+def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
+    ranking = _rank_selected_issues(message, audience)
+    say = TEXTS[audience.language]
+    ready = sorted(ranking.ready, key=lambda ranked: get_offered_worker(ranked.item, audience.state) != message.worker)
+    rows = (
+        f"{position}. {_render_ready_row(ranked, audience)}"
+        for position, ranked in enumerate(ready[:MAX_READY_ROWS], 1)
+    )
+    heading = say.ready(**ranking.count_by_status())
+    if not ready:
+        return heading
+    return "\n".join((heading, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item)))))
+
+
+def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
+    """Render a refusal for a thread. If the issue is taken, the best ready issue is suggested instead."""
+    say = TEXTS[audience.language]
+    if not audience.can_see_item(message.item):
+        return say.gone()
+    best = _rank_selected_issues(ReadyShown(), audience).ready[:1] if message.reason is WorkRefusalReason.TAKEN else ()
+    suggestions = (say.next_best(row=_render_ready_row(ranked, audience)) for ranked in best)
+    return " ".join(
+        (
+            render_work_refusal(
+                message,
+                audience.work,
+                audience.render_item_link,
+                audience.language,
+                is_comment=audience.where is not None,
+            ),
+            *suggestions,
+        )
+    )
+
+
+def _describe_marks_observed(fact: facts.MarksObserved, log: LogFormatter) -> str:
+    marks = fact.marked.marks
+    assigned = ", ".join(marks.assignees) or "nobody"
+    return f"{log.format_item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(ReadyShown, _render_ready_list),
+    MessageRenderer(WorkRefused, _render_refused_reply),
+    MessageRenderer(WorkBarred, _render_barred_reply),
+    MessageRenderer(
+        ClaimedEarly,
+        lambda message, audience: render_early_claim_warning(
+            message.item, audience.work, audience.render_item_link, audience.language
+        ),
+    ),
+    MessageRenderer(
+        PlanStillStopped,
+        lambda message, audience: render_plan_stop(
+            message.item,
+            audience.work,
+            audience.render_item_link,
+            audience.language,
+            is_comment=audience.where is not None,
+        ),
+    ),
+    MessageRenderer(
+        ClaimEnding,
+        lambda message, audience: TEXTS[audience.language].ending(
+            login=message.login, until=format_minute(message.until)
+        ),
+    ),
+    MessageRenderer(
+        ClaimLost, lambda message, audience: TEXTS[audience.language].lost(login=message.login, expired=message.expired)
+    ),
+    MessageRenderer(
+        ConsentNoted, lambda message, audience: TEXTS[audience.language].consent(name=message.name, given=message.given)
+    ),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(WorkCalled, lambda call, log: f"{call.by} called {call.verb} for {log.format_item(call.item)}"),
+    LogDescription(
+        ClaimRefused, lambda inbound, log: f"{inbound.by} was refused {log.format_item(inbound.item)}: it was taken"
+    ),
+    LogDescription(AgentChanged, lambda inbound, log: f"the operator changed the agent {inbound.name}"),
+    LogDescription(ClaimDue, lambda inbound, log: f"the claim of {log.format_item(inbound.item)} needs a look"),
+    LogDescription(
+        ClaimInterrupted, lambda inbound, log: f"ecos was away while {log.format_item(inbound.item)} was claimed"
+    ),
+    LogDescription(
+        facts.ClaimExtended,
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} lasts {fact.by // 60_000} min longer",
+    ),
+    LogDescription(facts.ItemClaimed, lambda fact, log: f"{fact.holder} claimed {log.format_item(fact.item)}"),
+    LogDescription(facts.ClaimRenewed, lambda fact, log: f"the claim of {log.format_item(fact.item)} is renewed"),
+    LogDescription(facts.ClaimStaged, lambda fact, log: f"the claim of {log.format_item(fact.item)} is {fact.stage}"),
+    LogDescription(facts.ClaimEnded, lambda fact, log: f"the claim of {log.format_item(fact.item)} ended: {fact.end}"),
+    LogDescription(facts.LapsesCleared, lambda fact, log: f"a person looked at {log.format_item(fact.item)}"),
+    LogDescription(facts.NoteAdded, lambda fact, log: f"{fact.by} noted {log.quote_text(fact.text)}"),
+    LogDescription(facts.NotesCopied, lambda fact, log: f"the notes of {log.format_item(fact.item)} moved with it"),
+    LogDescription(facts.HolderAddressed, lambda fact, log: f"the holder of {log.format_item(fact.item)} is told"),
+    LogDescription(facts.MarksObserved, _describe_marks_observed),
+    LogDescription(
+        facts.AgentRegistered, lambda fact, log: f"the agent {fact.name} is {'added' if fact.agent else 'removed'}"
+    ),
+    LogDescription(
+        facts.ConsentChanged, lambda fact, log: f"the agent {fact.name} is {'confirmed' if fact.consent else 'stopped'}"
+    ),
+)

@@ -1,0 +1,13 @@
+"""Declares the rule and the write that plans in files add to the core."""
+
+from bot.features.agents.plan_files import rules, stored_text
+from bot.orchestrator.feature import Feature
+
+PLAN_FILES = Feature(
+    log_descriptions=(rules.LOG_DESCRIPTION, *stored_text.LOG_DESCRIPTIONS),
+    folds=(stored_text.FOLD,),
+    write_kinds=(rules.WRITE,),
+    receipt_handlers=(rules.RECEIPT,),
+    rules=(rules.decide_master_issue_write, stored_text.decide_text_storage),
+    decision_inputs=(rules.NEEDS, stored_text.NEEDS),
+)

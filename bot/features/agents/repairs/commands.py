@@ -1,0 +1,374 @@
+"""Defines the command ``/ecos repair``, which asks an agent to work on its pull request again.
+
+It is for changes that no failed check and no review verdict asks for, as when the pull request is in the
+reviewer's own name.
+"""
+
+from collections.abc import Iterator
+from itertools import count
+from typing import ClassVar
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.commands.arguments import ArgumentParser, ArgumentSlot
+from bot.commands.canonical import format_item_argument as item_words
+from bot.commands.canonical import format_reference, format_remark_argument
+from bot.commands.command import Command, CommandText
+from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.features.agents.claims.hold_facts import StopLifted
+from bot.features.agents.claims.messages import PlanStillStopped
+from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
+from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
+from bot.features.agents.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
+from bot.features.agents.repairs.tracking import list_repair_read_keys
+from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+    build_claim_holder,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
+)
+from bot.orchestrator.inputs.correction import compute_command_digest
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
+from bot.record.kind import kind
+from bot.record.link import Origin
+from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
+from bot.record.observed import LateCommandSkipReason
+from bot.record.snapshots import Actor
+from bot.record.text import Place, Span, make_salted_text
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.attempts import find_intervention_reason
+from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
+from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
+from bot.state.feature_tables.repairs import (
+    RepairInstruction,
+    RepairReason,
+    RepairState,
+    Request,
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+)
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.feature_tables.wishes import Wish
+from bot.state.keys import make_item_key
+from bot.state.model import State
+from bot.text.mentions import ItemMention
+from bot.text.templates import MessageTemplates
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.stops import find_stopped_plan, has_own_stop
+from bot.work.wishes import takes_wishes
+
+TEXTS = MessageTemplates(__file__)
+MAX_WISHES_PER_PULL = 20
+"""The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
+ASKED_KEY_PREFIX = "asked:"
+"""Begins the key of a request that this command has made."""
+
+
+@dataclass(frozen=True, slots=True)
+class Repair(Command):
+    """The command ``/ecos repair``, which asks an agent to work on its pull request again."""
+
+    target: ItemMention | None = None
+    wish: CommandText | None = None
+    """The instructions for the agent in the command's own line, if any."""
+
+
+@kind("wish-typed")
+class WishTyped(FeatureDetail):
+    """The instructions for a repair that were typed in ``ecos repair ITEM WORDS`` or on the dashboard.
+
+    They are stored as a text of their own, since no comment contains them.
+    """
+
+    words: Span
+
+
+@kind("repair-refused")
+class RepairRefused(Message):
+    """The refusal of ``/ecos repair``: ``item`` is no pull request that an agent may repair, and has none in
+    its repository.
+    """
+
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+
+
+@kind("repair-waits")
+class RepairWaits(Message):
+    """The reply that the repair was recorded, but has to wait since the time or money of the issue ``item``
+    is used up.
+    """
+
+    item: IssueId
+
+
+@kind("repair-stops-merge")
+class RepairStopsMerge(Message):
+    """The reply that the repair was recorded, and overrules the earlier request to merge its pull request."""
+
+
+def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
+    """Parse the arguments of ``/ecos repair`` into the item and the instructions.
+
+    Only the first word can name the item. A reference further on is part of the instructions.
+    """
+    filling.parse_optional_target()
+    return Repair(filling.filled.target, filling.consume_rest_of_line())
+
+
+COMMAND_SPEC = CommandSpec(
+    value=Repair,
+    group=CommandGroup.WORK,
+    permission=Permission.TRIAGE,
+    acting=True,
+    slots=(ArgumentSlot.TARGET,),
+    build=lambda _: Repair(),
+    read=_parse_repair_arguments,
+    open_remark=lambda command: (command.target, command.wish),
+    words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
+    usage="/ecos repair [<item>] [<words>]",
+    examples=("/ecos repair", "/ecos repair acme/api#30", "/ecos repair acme/api#30 round half to even"),
+)
+
+
+def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
+    """Return ``item`` itself, followed by the pull requests of its repository that close it.
+
+    Other repositories are left out, since the speaker's permissions are known only for the repository of
+    ``item``.
+    """
+    return [item, *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo)]
+
+
+def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
+    """Return whether ``pull`` waits for a merge that was asked for before ``request`` was written."""
+    found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
+    return found is not None and request.written >= found[0].informed_second
+
+
+def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Record a request to repair an agent's pull request."""
+    state = situation.known
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return CommandAnswer(item)
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
+    by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
+    if PlanTakesWishes(item) in situation.observed.details and not by_agent:
+        return _handle_wish_for_plan(command, item, speaker, situation)
+    pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
+    if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
+        return CommandAnswer(RepairRefused(item))
+    origin = speaker.origin
+    is_read_in_thread = origin is not None and origin.item == item == pull
+    wish = _find_wish(command, speaker, situation, is_read_in_thread=is_read_in_thread)
+    repair = get_repair_state(pull, state)
+    named_issue = item if find_joined_pull(item, state) == pull else None
+    request = Request(
+        _choose_request_key(repair, situation.cause),
+        situation.now,
+        written=speaker.at,
+        wish=wish,
+        by_agent=by_agent,
+        issue=named_issue,
+        login=speaker.provenance.login,
+        text=speaker.text if is_read_in_thread else None,
+        thread=origin.item if origin else None,
+        comment=origin.comment if origin else None,
+        address_digest=digest_address(command.target, origin) if origin else "",
+    )
+    with_wishes = [
+        earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
+    ][-MAX_WISHES_PER_PULL:]
+    with_comments = [earlier for earlier in repair.requests if earlier.text][-MAX_WISHES_PER_PULL:]
+    kept_requests = (
+        earlier
+        for earlier in repair.requests
+        if earlier.flaw is not RepairReason.ASKED
+        or earlier.key.startswith(REMARK_KEY_PREFIX)
+        or earlier in with_comments
+        or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
+    )
+    repair = replace(repair, requests=(*kept_requests, request))
+    if by_agent:
+        return CommandAnswer(None, (RepairNoted(pull, repair),))
+    readers = speaker.repository.id if speaker.repository else None
+    return admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
+
+
+def _choose_request_key(repair: RepairState, cause: str) -> str:
+    """Return a key that no request of ``repair`` has, since one comment can make several."""
+    taken = {request.key for request in repair.requests}
+    keys = (f"{ASKED_KEY_PREFIX}{cause}:{position}" for position in count())
+    return next(key for key in keys if key not in taken)
+
+
+def digest_address(target: ItemMention | None, origin: Origin) -> str:
+    """Return the name by which a remark for ``target`` is found again once its comment is edited."""
+    return compute_command_digest(origin, format_reference(target) if target else "")
+
+
+def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
+    if instruction is None:
+        return CommandAnswer(WishRefused(lacks_words=True))
+    if speaker.was_answered:  # The planner got it before a restore.
+        return CommandAnswer(None)
+    if speaker.origin and is_standing_back(situation.known):  # It would be planned twice.
+        return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, "repair"))
+    wish = Wish(
+        key=f"{situation.cause}:{speaker.origin.comment if speaker.origin else 0}:{instruction.words.start}",
+        by=Actor(speaker.provenance.by, speaker.provenance.login),
+        words=instruction.words,
+        at=situation.now,
+        written=speaker.at,
+    )
+    answer = admit_wish(plan, wish, situation.known)
+    is_on_plan = speaker.origin is not None and speaker.origin.item == plan
+    return replace(answer, message=None) if answer.facts and is_on_plan else answer
+
+
+def admit_request(
+    pull: IssueId, repair: RepairState, situation: Situation, *, login: str, readers: RepoId | None
+) -> CommandAnswer:
+    """Store ``repair``, whose last request the person ``login`` has just made in the repository ``readers``.
+
+    That resets the count of repairs, and ends the issue's waits for a person unless its time or money is used up.
+    """
+    state = situation.known
+    request = repair.requests[-1]
+    named_issue = request.issue
+    count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
+    issue = find_issue_for_repair(pull, state)
+    if named_issue and named_issue != issue:
+        count_facts += (TurnsRecounted(named_issue, 0),)
+        if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
+            count_facts += (StopLifted(issue),)
+        issue = named_issue
+    reply = RepairStopsMerge() if _stops_merge(pull, request, state) else None
+    if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
+        return CommandAnswer(reply, count_facts)
+    if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
+        return CommandAnswer(RepairWaits(issue), count_facts)
+    lift_facts = lift_holds_for_repair_request(issue, login, state, situation.now)
+    work = build_work_for_readers(state, readers)
+    is_stopped = find_stopped_plan(issue, work) is not None
+    return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts))
+
+
+def _find_wish(
+    command: Repair, speaker: Speaker, situation: Situation, *, is_read_in_thread: bool
+) -> RepairInstruction | None:
+    """Return the instructions given with the command, or ``None`` if there are none to store.
+
+    Those that are written on the pull request, and for all of it, are not stored: its agents read them there anyway.
+    """
+    if typed := situation.observed.details.get(WishTyped):
+        return RepairInstruction(ClaimHolder(login=speaker.provenance.login), typed.words)
+    in_own_line = Span(speaker.text, command.wish.start, command.wish.end) if command.wish else None
+    words = speaker.remark or in_own_line
+    if words is None or speaker.origin is None or is_read_in_thread:
+        return None
+    return RepairInstruction(build_claim_holder(speaker, situation.known), words)
+
+
+async def _gather_details(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Store typed instructions, and find the plans among the items to repair, which takes the whole state."""
+    details, texts = _store_typed_wish(request)
+    state = request.state
+    items = {
+        _find_target_item(command, thread, state) for command, thread in request.commands if isinstance(command, Repair)
+    }
+    plans = (item for item in sorted(filter(None, items)) if takes_wishes(item, state))
+    return (*details, *map(PlanTakesWishes, plans)), texts
+
+
+def _store_typed_wish(request: GatherRequest) -> GatheredDetails:
+    """Store the instructions for a repair that were typed on the terminal or on the dashboard.
+
+    The stored text is erased together with the item that it is about.
+    """
+    if isinstance(request.inbound, DashboardCommandSubmitted) and request.inbound.remark:
+        return (WishTyped(request.inbound.remark),), ()
+    if not isinstance(request.inbound, TerminalCommandSubmitted):
+        return (), ()
+    for command, _ in request.commands:
+        if not isinstance(command, Repair) or command.wish is None:
+            continue
+        if item := _find_target_item(command, None, request.state):
+            text = make_salted_text(command.wish.words, request.salt(), Place(item.repo, item.number))
+            return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
+    return (), ()
+
+
+def _find_target_item(command: Repair, thread: IssueId | None, state: State) -> IssueId | None:
+    """Return the item that the command is about. ``thread`` is ``None`` on the terminal."""
+    if command.target is None:
+        return thread
+    repository = state.repositories.get(thread.repo) if thread else None
+    resolved = name_lookup.look_up_mention(command.target, repository.snapshot if repository else None, state)
+    return resolved[1] if resolved else None
+
+
+def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> Iterator[str]:
+    item = _find_target_item(command, thread, state)
+    if not item:
+        return
+    for pull in _list_candidate_pulls(item, state):
+        yield from list_request_read_keys(item, pull, state)
+
+
+def list_request_read_keys(item: IssueId, pull: IssueId, state: State) -> Iterator[str]:
+    """Yield the state keys that a request to repair ``pull`` reads, if it names ``item``."""
+    yield from list_repair_read_keys(pull, state)
+    if issue := find_issue_for_repair(pull, state):
+        work = build_work_for_readers(state, None)
+        for part in (item, issue):
+            yield from map(make_item_key, find_reachable(part, work.find_containing_items))
+
+
+def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
+    pulls = _list_candidate_pulls(message.item, audience.state) if name else []
+    is_merging = any(is_awaiting_merge(pull, audience.state) for pull in pulls)
+    if len(pulls) == 1 and is_open_issue_in_served_repo(message.item, audience.state):
+        return TEXTS[audience.language].too_early(name=name)
+    return TEXTS[audience.language].refused(name=name, is_merging=is_merging)
+
+
+def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
+    return TEXTS[audience.language].waits(name=name)
+
+
+COMMAND_HANDLER = CommandHandler(
+    Repair,
+    _handle_repair,
+    _list_read_keys,
+    lambda command, *place: find_other_repository(command.target, *place),
+    in_order=True,
+    subject=lambda command: CommandSubject(
+        (command.target,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.PUSHED)
+    ),
+)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_details)
+MESSAGE_RENDERERS = (
+    MessageRenderer(RepairRefused, _render_repair_refused),
+    MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),
+    MessageRenderer(RepairWaits, _render_repair_waits),
+)

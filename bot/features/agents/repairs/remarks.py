@@ -1,0 +1,121 @@
+"""Turns the remarks that a person sends from the review page into requests for a repair."""
+
+from collections.abc import Iterator
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, Permission
+from bot.features.agents.repairs.commands import RepairRefused, admit_request, list_request_read_keys
+from bot.features.agents.repairs.remark_comments import PostRemark
+from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.fact import Fact, TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.snapshots import Actor
+from bot.record.text import Span
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.repairs import LinePlace, RepairInstruction, Request, get_repair_state, takes_remarks
+from bot.state.model import State
+
+
+@dataclass(frozen=True, slots=True)
+class SentRemark:
+    words: Span
+    place: LinePlace | None
+    issue: IssueId | None
+    """The issue whose work it is about, or None for the whole pull request."""
+    thread: IssueId | None
+    """Where to post it, or None if GitHub gets it in another way."""
+
+
+@kind("remarks-submitted")
+class RemarksSubmitted(FeatureInbound):
+    """A person sends remarks on the pull request ``item``. They are one event, so that no repair begins between two."""
+
+    item: IssueId
+    by: Actor
+    remarks: tuple[SentRemark, ...]
+    renewed_keys: tuple[str, ...] = ()
+    """The open requests that the person makes again, since their repair may have been stopped or given up."""
+
+
+def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a request for each remark, as ``/ecos repair`` would, and post the remarks on GitHub."""
+    if not isinstance(inbound, RemarksSubmitted):
+        return EMPTY_DECISION
+    pull = inbound.item
+    if refusal := _find_refusal(inbound, situation):
+        return Decision((TerminalCommandAnswered((refusal,)),))
+    renewed = _list_renewed_requests(inbound, situation.known)
+    requests = [replace(request, written=situation.now) for request in renewed]
+    requests += _build_requests(inbound, situation)
+    facts: list[Fact] = []
+    messages: list[Message] = []
+    for issue in dict.fromkeys(request.issue for request in requests):
+        repair = get_repair_state(pull, situation.known)
+        of_issue = (request for request in requests if request.issue == issue)
+        kept = (old for old in repair.requests if old.issue != issue or old not in renewed)
+        repair = replace(repair, requests=(*kept, *of_issue))
+        answer = admit_request(pull, repair, situation, login=inbound.by.login, readers=pull.repo)
+        facts += answer.facts
+        messages += filter(None, [answer.message])
+        situation = situation.with_facts_applied(answer.facts)
+    posts = tuple(
+        PostRemark(remark.thread, inbound.by.login, remark.words, remark.place, remark.issue)
+        for remark in inbound.remarks
+        if remark.thread
+    )
+    return Decision((*facts, TerminalCommandAnswered(tuple(messages))), posts)
+
+
+def _find_refusal(inbound: RemarksSubmitted, situation: Situation) -> Message | None:
+    right = build_submitter_provenance(inbound.by, inbound.item.repo, situation).right
+    if not right.is_at_least(Permission.TRIAGE):
+        return MistakeNoted(MistakeKind.NOT_PERMITTED, None, "repair", "triage")
+    return None if takes_remarks(inbound.item, situation.known) else RepairRefused(inbound.item)
+
+
+def _list_renewed_requests(inbound: RemarksSubmitted, state: State) -> list[Request]:
+    requests = get_repair_state(inbound.item, state).requests
+    return [request for request in requests if request.key in inbound.renewed_keys]
+
+
+def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Request]:
+    requests = []
+    for position, remark in enumerate(inbound.remarks):
+        is_joint = remark.issue and find_joined_pull(remark.issue, situation.known) == inbound.item
+        request = Request(
+            key=f"{REMARK_KEY_PREFIX}{situation.cause}:{position}",
+            at=situation.now,
+            written=situation.now,
+            wish=RepairInstruction(ClaimHolder(login=inbound.by.login), remark.words, remark.place),
+            issue=remark.issue if is_joint else None,
+            thread=remark.thread,
+        )
+        requests.append(request)
+    return requests
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, RemarksSubmitted):
+        issues = {remark.issue for remark in inbound.remarks}
+        issues |= {request.issue for request in _list_renewed_requests(inbound, state)}
+        for item in sorted({inbound.item, *filter(None, issues)}):
+            yield from list_request_read_keys(item, inbound.item, state)
+
+
+def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
+    if isinstance(inbound, RemarksSubmitted):
+        yield inbound.by
+
+
+NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)
+LOG_DESCRIPTION = LogDescription(
+    RemarksSubmitted, lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}"
+)

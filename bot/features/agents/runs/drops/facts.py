@@ -1,0 +1,107 @@
+"""Defines the inbounds and facts about dropped issues, and how the facts change the state."""
+
+from enum import StrEnum
+
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop
+from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+class DropRefusal(StrEnum):
+    """Why an issue is not dropped."""
+
+    NO_NEW_COMMENT = "no-new-comment"
+    NO_ISSUE = "no-issue"
+    PLAN = "plan"
+    MERGED = "merged"
+    COMPLETED = "completed"
+    MIXED_PULL = "mixed-pull"
+    """ecos cannot tell the issue's work from the rest of its pull request."""
+    DROPPED = "dropped"
+    STANDS_BACK = "stands-back"
+
+
+@kind("drop-effects")
+class DropEffects(FeatureDetail):
+    """What dropping the issue ``item`` would do, as read from the state and from GitHub."""
+
+    item: IssueId
+    refusal: DropRefusal | None = None
+    pull: IssueId | None = None
+    """The joint pull request that has the work, or the pull request that the refusal is about."""
+    pulls_to_close: tuple[IssueId, ...] = ()
+    built_on_it: tuple[IssueId, ...] = ()
+    """The issues whose work in a joint run builds on it."""
+    waiting_for_it: tuple[IssueId, ...] = ()
+    """The other items that depend on it, and that stay blocked."""
+
+
+@kind("drop-called")
+class DropCalled(FeatureInbound):
+    """A person drops the issue ``item`` on the terminal or the dashboard, which has checked their rights."""
+
+    item: IssueId
+    by: Actor
+    effects: DropEffects
+
+
+@kind("revert-called")
+class RevertCalled(FeatureInbound):
+    """A runner reports what has become of the revert of the issue ``item``."""
+
+    item: IssueId
+    stage: DropStage
+    head: str
+    is_empty: bool = False
+    """Whether the pull request changes nothing any more."""
+    result: CommitResult | None = None
+    needs_repair: bool = False
+
+
+@kind("drop-changed")
+class DropChanged(Fact):
+    """The issue ``item`` was dropped, or its drop has gone on. With ``None``, it was reopened."""
+
+    item: IssueId
+    drop: IssueDrop | None
+
+
+@kind("basis-dropped")
+class BasisDropped(Fact):
+    """The item ``item`` goes on without the dropped ``basis``, on which it was built."""
+
+    item: IssueId
+    basis: IssueId
+
+
+def _fold_drop_changed(branch: State, fact: DropChanged, index: Index, now: Instant) -> None:
+    if fact.drop:
+        DROPS.put(branch, fact.item, fact.drop, index)
+    else:
+        DROPS.drop(branch, fact.item, index)
+
+
+def _fold_basis_dropped(branch: State, fact: BasisDropped, index: Index, now: Instant) -> None:
+    bases = {*DROPPED_BASES.of(branch).get(fact.item, ()), fact.basis}
+    DROPPED_BASES.put(branch, fact.item, tuple(sorted(bases)), index)
+
+
+FOLDS = (FactFold(DropChanged, _fold_drop_changed), FactFold(BasisDropped, _fold_basis_dropped))
+LOG_DESCRIPTIONS = (
+    LogDescription(DropCalled, lambda call, log: f"{call.by.login} dropped {log.format_item(call.item)}"),
+    LogDescription(RevertCalled, lambda call, log: f"a runner tried to revert {log.format_item(call.item)}"),
+    LogDescription(
+        DropChanged,
+        lambda fact, log: f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened'}",
+    ),
+    LogDescription(
+        BasisDropped, lambda fact, log: f"{log.format_item(fact.item)} goes on without {log.format_item(fact.basis)}"
+    ),
+)

@@ -1,0 +1,18 @@
+"""Declares the feature that drops one issue."""
+
+from bot.features.agents.runs.drops import closing, commands, facts, rules, texts
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
+
+DROPPING = Feature(
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
+    folds=facts.FOLDS,
+    tables=(DROPS, DROPPED_BASES),
+    message_renderers=(texts.MESSAGE_RENDERER,),
+    log_descriptions=facts.LOG_DESCRIPTIONS,
+    write_kinds=(closing.WRITE_KIND,),
+    rules=(rules.decide_drops,),
+    decision_inputs=(commands.NEEDS, rules.NEEDS),
+    final_rules=(closing.close_dropped_items,),
+)

@@ -1,0 +1,61 @@
+"""Says what a drop does, for the terminal and for the reply to ``/ecos drop``."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.drops.facts import DropEffects
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.views import get_issue_ref
+from bot.text.templates import Markdown, MessageTemplates
+from bot.work.endings import is_dropped
+from bot.work.unlinking import list_unlink_commands
+
+TEXTS = MessageTemplates(__file__)
+
+
+@kind("drop-answered")
+class DropAnswered(Message):
+    """The reply to ``/ecos drop``: a refusal, a request to confirm, or what ecos has begun to do."""
+
+    effects: DropEffects
+    has_begun: bool = False
+
+
+def describe_effects(effects: DropEffects, audience: Audience, language: Language) -> Iterator[str]:
+    """Yield the sentences that say what a drop does, or why it is refused. Hidden items are not named."""
+    say = TEXTS[language]
+
+    def name_items(items: Iterable[IssueId | None]) -> Markdown:
+        visible = (item for item in items if item and audience.can_see_item(item))
+        return Markdown(", ").join(map(audience.render_item_link, visible))
+
+    issue = name_items([effects.item])
+    pull = name_items([effects.pull])
+    if effects.refusal:
+        yield say.refused(why=effects.refusal.value, issue=issue, pull=pull)
+        return
+    if names := name_items(effects.built_on_it):
+        yield say.built_on_it(issue=issue, names=names)
+    if names := name_items(effects.waiting_for_it):
+        waiting = filter(audience.can_see_item, effects.waiting_for_it)
+        unlinks = list_unlink_commands(waiting, audience.work, audience.render_short_name, effects.item)
+        yield say.waiting_for_it(issue=issue, names=names, unlinks=unlinks)
+    yield say.closes_issue(issue=issue, is_closed=is_dropped(effects.item, audience.state))
+    if pull:
+        yield say.reverts(pull=pull)
+    if names := name_items(effects.pulls_to_close):
+        yield say.closes_pulls(names=names)
+
+
+def _render_answer(message: DropAnswered, audience: Audience) -> str:
+    effects = message.effects
+    paragraphs = [*describe_effects(effects, audience, audience.language)]
+    if not (effects.refusal or message.has_begun) and audience.can_see_item(effects.item):
+        name = str(get_issue_ref(audience.state, effects.item))
+        paragraphs.insert(0, TEXTS[audience.language].confirm(name=name))
+    return "\n\n".join(paragraphs)
+
+
+MESSAGE_RENDERER = MessageRenderer(DropAnswered, _render_answer)

@@ -1,0 +1,420 @@
+"""Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
+from bot.features.agents.claims.of_repairs.counting import count_failed_repairs
+from bot.features.agents.runs.fault_backoff import apply_base_result, update_backoffs, update_pause
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MAX_ATTEMPTS_KEPT,
+    PROFILE_ACCOUNTS,
+    PROFILES_PLACEHOLDER_ITEM,
+    AgentAttempt,
+    AttemptBooking,
+    InterventionReason,
+    LimitSettings,
+    ProfilePause,
+    Run,
+    SetUpFault,
+    Usage,
+    find_attempt,
+    find_booking,
+    get_profile_account,
+    get_usage_today,
+)
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, WorkflowDiff
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.feature_tables.run_requests import find_script
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@kind("start-called")
+class StartCalled(FeatureInbound):
+    """A runner asks to start an attempt at the issue ``item`` in one of its slots."""
+
+    item: IssueId
+    by: ClaimHolder
+    """The slot that asks, as an instance of the profile's agent."""
+    runner: str
+    declared: LimitSettings
+    """The limits that the profile's file declares on the runner's machine."""
+    lasting: Duration
+    """How long the claim lasts without a heartbeat."""
+    digest: str
+    """The digest of the access token that the attempt's agent gets."""
+    pull: IssueId | None = None
+    """The pull request to repair, or None if the attempt is not a repair."""
+    closed: int = 0
+    """How many of the pull requests that the profile ever opened are closed.
+
+    The call carries this number because a decision cannot read all of those pull requests.
+    """
+    plan: IssueId | None = None
+    """The plan that the runner works on. It is ``item`` itself if a person named that issue."""
+    skills: tuple[str, ...] = ()
+    need: InterventionReason | None = None
+    """The reason to ask a person that ``question`` was written for."""
+    question: TextId | None = None
+    """The text to post instead of starting the attempt, if the agent run turns out to have that ``need``."""
+    joint: IssueId | None = None
+    """The plan in whose joint run the issue begins."""
+    basis: tuple[IssueId, ...] = ()
+    """The unmerged issues of that joint run that the issue builds on."""
+    chain: tuple[str, ...] = ()
+    """The runner's profile and its fallbacks, if it has any. The agent of ``by`` is one of them."""
+
+
+@kind("beat-called")
+class BeatCalled(FeatureInbound):
+    """A runner's heartbeat: the attempt with ``token`` still runs, and has used this time and cost so far."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    time: int
+    cost: int | None
+    digest: str | None = None
+    """The digest of a new access token for the agent. It is set when a runner resumes the attempt."""
+
+
+@kind("end-called")
+class EndCalled(FeatureInbound):
+    """A runner reports that the attempt with ``token`` has ended, and how."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    ending: AgentAttemptEnding
+    time: int = 0
+    cost: int | None = None
+    pull: IssueId | None = None
+    need: InterventionReason | None = None
+    """The reason to ask a person that ``question`` was written for."""
+    question: TextId | None = None
+    """The text to post if the agent run turns out to have that ``need``."""
+    broke_off: bool = False
+    """The agent did not finish the work that was pushed."""
+    given_back: tuple[tuple[IssueId, Index], ...] = ()
+    """The earlier attempts that failed for the same fault of the profile, with their tokens."""
+    branch: str = ""
+    """The branch of ``pull``, if the issue belongs to a joint run."""
+    delivery: Delivery | None = None
+    result: CommitResult | None = None
+    set_up_fault: SetUpFault | None = None
+    reply: TextId | None = None
+    """What the agent answered to remarks, if it changed nothing for them."""
+    amended_proof: TextId | None = None
+    """The proof of the issue's last commit, with the changes that this attempt has left unpublished."""
+    lacks_work: bool = False
+    """Whether one of those may be part of the work."""
+    workflow_diff: WorkflowDiff | None = None
+
+
+@kind("base-called")
+class BaseCalled(FeatureInbound):
+    """A runner reports that it has tried the base branch of ``repo`` without an agent."""
+
+    profile: str
+    runner: str
+    repo: RepoId
+    failure: AgentAttemptEnding | None
+    """How the base branch failed, or None if it passed."""
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
+
+
+@kind("limits-called")
+class LimitsCalled(FeatureInbound):
+    """Somebody asks to change the limits of ``profile``, or to pause or resume it."""
+
+    profile: str
+    limits: LimitSettings
+    unset: tuple[str, ...]
+    paused: bool | None
+    by_agent: bool
+    """Whether the call came with an agent's token. An agent may only tighten its limits."""
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
+
+
+@kind("attempt-begun")
+class AttemptBegun(Fact):
+    """An attempt at ``item`` has begun. The index of this fact becomes the token of ``attempt`` and ``booking``."""
+
+    item: IssueId
+    attempt: AgentAttempt
+    booking: AttemptBooking
+    plan: IssueId | None = None
+    """The plan that the runner works on."""
+    skills: tuple[str, ...] = ()
+    """The skills that the runner has declared."""
+    chain: tuple[str, ...] = ()
+
+
+@kind("attempt-reported")
+class AttemptReported(Fact):
+    """A heartbeat has updated the time, cost and allowance of a running attempt."""
+
+    item: IssueId
+    profile: str
+    booking: AttemptBooking
+
+
+@kind("attempt-ended")
+class AttemptEnded(Fact):
+    """An attempt has ended. ``time``, ``cost``, ``estimated`` and ``broke_off`` mean the same as in
+    ``AgentAttempt``.
+    """
+
+    item: IssueId
+    profile: str
+    token: Index
+    ending: AgentAttemptEnding
+    time: int
+    cost: int | None
+    estimated: bool = False
+    pull: IssueId | None = None
+    broke_off: bool = False
+    only_tested: bool = False
+    """The tests passed after a dependency had changed, so no repair was needed."""
+    set_up_fault: SetUpFault | None = None
+    reply: TextId | None = None
+
+
+@kind("attempt-charged")
+class AttemptCharged(Fact):
+    """A runner has reported the total cost of an attempt after the attempt had already ended."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    cost: int
+
+
+@kind("attempt-given-back")
+class AttemptGivenBack(Fact):
+    """An attempt no longer counts against its issue, since it turned out to have failed for a fault of its profile.
+
+    Its time and cost still count.
+    """
+
+    item: IssueId
+    profile: str
+    token: Index
+
+
+@kind("base-tried")
+class BaseTried(Fact):
+    """A runner has tried a base branch without an agent. The fields are those of :class:`BaseCalled`."""
+
+    profile: str
+    runner: str
+    repo: RepoId
+    failure: AgentAttemptEnding | None
+
+
+@kind("run-held")
+class RunHeld(Fact):
+    """Runners must leave ``item`` alone until a person acts, for the reason ``need``."""
+
+    item: IssueId
+    need: InterventionReason
+
+
+@kind("limits-chosen")
+class LimitsChosen(Fact):
+    """The limits that override a profile's file have changed, or the profile was paused or resumed."""
+
+    profile: str
+    chosen: LimitSettings
+    paused: bool | None
+    """True pauses the profile, False resumes it and also ends its backoffs, and None changes nothing."""
+
+
+def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
+    """Return the agent run of ``item`` as its next attempt finds it, or a new run if it has had no attempt.
+
+    If the run has waited for a person, the answer to its question resets what it has used, so the full limits
+    apply again.
+    """
+    run = AGENT_RUNS.of(state).get(item)
+    is_scripted = bool(find_script(item, state))
+    if run is None or not run.attempts:
+        return Run(now, is_scripted=is_scripted)
+    run = replace(run, is_scripted=is_scripted)
+    if run.need is None:
+        return run
+    pull = None if run.need is InterventionReason.REJECTED else run.pull
+    return replace(run, used=Usage(), used_by_others=(), need=None, pull=pull)
+
+
+def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant) -> Run:
+    """Return the agent run of ``item`` as a new attempt finds it.
+
+    Before a repair of ``pull``, the earlier repairs that succeeded are taken out of the run's count of
+    repairs.
+    """
+    run = get_run_for_next_attempt(item, state, now)
+    if pull is None:
+        return run
+    turns = count_failed_repairs(pull, state).turns
+    return run.recount_turns(turns) if turns < run.used.turns else run
+
+
+def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
+    run = get_run_for_next_attempt(fact.item, branch, now).continue_with(fact.attempt.profile, fact.chain)
+    attempt = replace(fact.attempt, token=index)
+    attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
+    AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
+    if (held := HELD_WORKFLOWS.of(branch).get(fact.item)) and held.approved_at is None:
+        HELD_WORKFLOWS.drop(branch, fact.item, index)  # Something else was asked for, or nothing would have begun.
+    account = get_profile_account(attempt.profile, branch)
+    running = (*account.running, replace(fact.booking, token=index))
+    account = replace(account, declared=fact.booking.declared, running=running)
+    PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
+
+
+def _fold_attempt_reported(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
+    account = get_profile_account(fact.profile, branch)
+    new_booking = fact.booking
+    running = tuple(new_booking if booking.token == new_booking.token else booking for booking in account.running)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
+
+
+def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
+    if (booking := find_booking(fact.profile, fact.token, branch)) is None:
+        return
+    account = get_profile_account(fact.profile, branch)
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
+    counts_today = fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
+    if fact.pull and fact.item in HELD_WORKFLOWS.of(branch):
+        HELD_WORKFLOWS.drop(branch, fact.item, index)
+        counts_today = fact.time > 0  # The day has counted the attempt that did the approved work.
+    use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
+    is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
+    account = replace(
+        account,
+        pause=update_pause(account.pause, fact.item, fact.ending, now),
+        day=max(account.day, now // DAY),
+        today=get_usage_today(account, now) + use,
+        running=tuple(other for other in account.running if other != booking),
+        backoffs=update_backoffs(account, booking, fact.ending, now),
+        opened=account.opened + bool(is_opened),
+    )
+    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+    if run is not None:
+        AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.turn, now), index)
+
+
+def is_newly_opened(pull: IssueId, run: Run, state: State) -> bool:
+    """Return whether ``pull``, which has the work of ``run``, is yet to be counted among those that were opened."""
+    return run.pull != pull and not list_pull_members(pull, state)
+
+
+def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instant) -> Run:
+    """Return ``run`` with the attempt of ``fact`` marked as ended, and with its use added to the totals."""
+    counts_against_limit = fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
+    use = Usage(
+        int(counts_against_limit and not is_repair), int(counts_against_limit and is_repair), fact.time, fact.cost or 0
+    )
+    attempts = tuple(
+        replace(
+            attempt,
+            ending=fact.ending,
+            ended=now,
+            time=fact.time,
+            cost=fact.cost,
+            estimated=fact.estimated,
+            broke_off=fact.broke_off,
+            set_up_fault=fact.set_up_fault,
+            reply=fact.reply,
+        )
+        if attempt.token == fact.token
+        else attempt
+        for attempt in run.attempts
+    )
+    pull = fact.pull or run.pull
+    return replace(run, attempts=attempts, total=run.total + use, used=run.used + use, pull=pull)
+
+
+def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
+    """Replace the recorded cost of an ended attempt with the cost that its runner reported later.
+
+    A higher cost counts against the limits at once. A lower cost is refunded only to those totals that are
+    sure to still include the earlier estimate.
+    """
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
+        return
+    cost_change = Usage(cost=fact.cost - (old_attempt.cost or 0))
+    new_attempt = replace(old_attempt, cost=fact.cost, estimated=False)
+    counts_against_limit = cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
+    run = replace(
+        run,
+        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
+        total=run.total + cost_change,
+    )
+    if counts_against_limit:
+        run = run.change_used(fact.profile, lambda used: used + cost_change)
+    AGENT_RUNS.put(branch, fact.item, run, index)
+    account = get_profile_account(fact.profile, branch)
+    day = max(account.day, now // DAY)
+    if cost_change.cost > 0 or (old_attempt.ended or 0) // DAY == day:
+        account = replace(account, day=day, today=get_usage_today(account, now) + cost_change)
+        PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+
+
+def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
+        return
+    new_attempt = replace(old_attempt, ending=AgentAttemptEnding.AGENT_FAILED, broke_off=False)
+    run = replace(
+        run,
+        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
+        total=_subtract_attempt(run.total, old_attempt),
+    )
+    run = run.change_used(fact.profile, lambda used: _subtract_attempt(used, old_attempt))
+    AGENT_RUNS.put(branch, fact.item, run, index)
+
+
+def _subtract_attempt(use: Usage, attempt: AgentAttempt) -> Usage:
+    if attempt.repairs:
+        return replace(use, turns=max(0, use.turns - 1))
+    return replace(use, attempts=max(0, use.attempts - 1))
+
+
+def _fold_base_tried(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
+    account = get_profile_account(fact.profile, branch)
+    backoffs = apply_base_result(account, fact.runner, fact.repo, fact.failure, now)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
+
+
+def _fold_run_held(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
+    run = AGENT_RUNS.of(branch).get(fact.item, Run(now))
+    AGENT_RUNS.put(branch, fact.item, replace(run, need=fact.need), index)
+
+
+def _fold_limits_chosen(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
+    account = replace(get_profile_account(fact.profile, branch), chosen=fact.chosen)
+    if fact.paused is not None:
+        account = replace(account, pause=ProfilePause() if fact.paused else None, backoffs=())
+    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+
+
+FOLDS = (
+    FactFold(AttemptBegun, _fold_attempt_begun),
+    FactFold(AttemptReported, _fold_attempt_reported),
+    FactFold(AttemptEnded, _fold_attempt_ended),
+    FactFold(AttemptCharged, _fold_attempt_charged),
+    FactFold(AttemptGivenBack, _fold_attempt_given_back),
+    FactFold(BaseTried, _fold_base_tried),
+    FactFold(RunHeld, _fold_run_held),
+    FactFold(LimitsChosen, _fold_limits_chosen),
+)

@@ -1,0 +1,108 @@
+"""Registers the commands, folds, tables, rules and worker of agent runs with the core."""
+
+from bot.features.agents.runs import (
+    commands,
+    facts,
+    joint_facts,
+    joint_rules,
+    merge_test_facts,
+    pin_facts,
+    push_facts,
+    push_rules,
+    requests,
+    rules,
+    texts,
+)
+from bot.features.agents.runs.jobs import booking, waits
+from bot.features.agents.runs.jobs.watcher import JobWatcher
+from bot.features.agents.runs.plan_review import facts as plan_review_facts
+from bot.features.agents.runs.plan_review import rules as plan_review_rules
+from bot.features.agents.runs.push_watcher import PushWatcher
+from bot.features.agents.runs.released import facts as released_facts
+from bot.features.agents.runs.reviews import facts as review_facts
+from bot.features.agents.runs.reviews import rules as review_rules
+from bot.features.agents.runs.watcher import LostAttemptWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS, USER_TESTS
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
+from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+
+AGENT_RUNS_FEATURE = Feature(
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
+    folds=(
+        *facts.FOLDS,
+        *joint_facts.FOLDS,
+        *merge_test_facts.FOLDS,
+        *pin_facts.FOLDS,
+        *push_facts.FOLDS,
+        *booking.FOLDS,
+        waits.FOLD,
+        *released_facts.FOLDS,
+        *review_facts.FOLDS,
+        plan_review_facts.FOLD,
+        requests.FOLD,
+    ),
+    tables=(
+        AGENT_RUNS,
+        PROFILE_ACCOUNTS,
+        RUN_REQUESTS,
+        JOINT_RUNS,
+        JOINT_RUN_MEMBERS,
+        RUNNER_DELIVERIES,
+        PULL_TESTS,
+        MERGE_TESTS,
+        USER_TESTS,
+        MERGE_TEST_OFFERS,
+        UNDELIVERED_RESULTS,
+        PENDING_PUSHES,
+        PLAN_REVIEWS,
+        JOB_WAITS,
+        TOLD_REQUESTS,
+    ),
+    message_renderers=(texts.MESSAGE_RENDERER, waits.MESSAGE_RENDERER),
+    log_descriptions=(
+        *texts.LOG_DESCRIPTIONS,
+        *requests.LOG_DESCRIPTIONS,
+        *joint_facts.LOG_DESCRIPTIONS,
+        *merge_test_facts.LOG_DESCRIPTIONS,
+        *pin_facts.LOG_DESCRIPTIONS,
+        *push_facts.LOG_DESCRIPTIONS,
+        *booking.LOG_DESCRIPTIONS,
+        *waits.LOG_DESCRIPTIONS,
+        *released_facts.LOG_DESCRIPTIONS,
+        *review_facts.LOG_DESCRIPTIONS,
+        *plan_review_facts.LOG_DESCRIPTIONS,
+    ),
+    rules=(
+        rules.decide_runner_call,
+        requests.decide_run_request,
+        requests.request_wished_issues,
+        joint_rules.decide_together,
+        merge_test_facts.decide_merge_test,
+        pin_facts.decide_test_report,
+        push_rules.decide_push,
+        review_rules.decide_review_call,
+        plan_review_rules.decide_plan_review,
+        booking.decide_job_call,
+        waits.decide_job_wait,
+    ),
+    decision_inputs=(
+        rules.NEEDS,
+        requests.NEEDS,
+        merge_test_facts.NEEDS,
+        pin_facts.NEEDS,
+        push_rules.NEEDS,
+        booking.NEEDS,
+        waits.NEEDS,
+        review_rules.NEEDS,
+        plan_review_rules.NEEDS,
+    ),
+    workers=(LostAttemptWatcher, JobWatcher, PushWatcher),
+)

@@ -1,0 +1,38 @@
+"""Looks up the joint run that an issue belongs to."""
+
+from functools import cached_property
+
+from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.work.joint import can_begin_in_joint_run, map_issues_to_joint_plans
+from bot.work.reasons import WorkStatus
+from bot.work.status import WorkModel
+
+
+class JointRunLookup:
+    """Answers, for one state, which joint run an issue belongs to and whether it can begin there."""
+
+    def __init__(self, work: WorkModel) -> None:
+        self._work = work
+
+    @cached_property
+    def _plan_by_issue(self) -> dict[IssueId, IssueId]:
+        return map_issues_to_joint_plans(self._work)
+
+    def find_plan(self, issue: IssueId) -> IssueId | None:
+        """Return the plan whose joint run ``issue`` has joined or would join, or None if the issue runs alone."""
+        state = self._work.state
+        if find_joined_pull(issue, state):
+            return JOINT_RUN_MEMBERS.of(state)[issue].plan
+        return self._plan_by_issue.get(issue)
+
+    @cached_property
+    def startable_blocked_issues(self) -> list[IssueId]:
+        """The blocked issues that may begin anyway, since their blockers have joined the same joint run."""
+        work = self._work
+        return [
+            issue
+            for issue, plan in self._plan_by_issue.items()
+            if work.sees(issue.repo) and work.get_status(issue) is WorkStatus.BLOCKED
+            if can_begin_in_joint_run(issue, plan, work)
+        ]

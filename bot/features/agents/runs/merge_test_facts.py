@@ -1,0 +1,141 @@
+"""Records the tests right before a merge, and which runners offer them. Pure."""
+
+from collections.abc import Iterator
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.agents.runs.joint_rules import build_retest_request
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.fact import TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.record.merge_tests import MergeTestOffer
+from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
+from bot.state.feature_tables.merge_tests import (
+    MAX_TESTS_PER_PULL,
+    MERGE_TEST_OFFERS,
+    MERGE_TESTS,
+    USER_TESTS,
+    MergeTest,
+    MergeTestOutcome,
+    list_finished_tests,
+)
+from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.fold.facts import FactFold
+from bot.state.keys import make_item_key
+from bot.state.model import State
+
+
+@kind("merge-test-called")
+class MergeTestCalled(FeatureInbound):
+    """A runner reports a test of the merge of the pull request ``item``."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("merge-tested")
+class MergeTested(Fact):
+    """A runner has tried what the merge of the pull request ``item`` would give."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("user-test-called")
+class UserTestCalled(FeatureInbound):
+    """A runner reports the test of a library's user with the pull request ``item``."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("user-tested")
+class UserTested(Fact):
+    """A runner has tested a library's user with the pull request ``item``."""
+
+    item: IssueId
+    test: MergeTest
+
+
+@kind("merge-test-offer-called")
+class MergeTestOfferCalled(FeatureInbound):
+    """A runner offers to test merges, or with ``None`` says that it has stopped."""
+
+    runner: str
+    offer: MergeTestOffer | None
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
+
+
+@kind("merge-test-offer-changed")
+class MergeTestOfferChanged(Fact):
+    """``runner`` has this offer to test merges now, or with ``None`` no longer has one."""
+
+    runner: str
+    offer: MergeTestOffer | None
+
+
+def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
+    """Record an offer or a test. After a failure, an agent is to look at its work with the new base."""
+    state = situation.known
+    match inbound:
+        case MergeTestOfferCalled(runner, offer):
+            return Decision((MergeTestOfferChanged(runner, offer), TerminalCommandAnswered(())))
+        case MergeTestCalled(pull, test):
+            facts: list[Fact] = [MergeTested(pull, test)]
+            if test.outcome is MergeTestOutcome.FAILED and is_agent_pull(pull, state):
+                facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
+            return Decision((*facts, TerminalCommandAnswered(())))
+        case UserTestCalled(pull, test):
+            return Decision((UserTested(pull, test), TerminalCommandAnswered(())))
+        case _:
+            return EMPTY_DECISION
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, MergeTestCalled | UserTestCalled):
+        yield make_item_key(inbound.item)
+
+
+def _store_test(branch: State, fact: MergeTested, index: Index, now: Instant) -> None:
+    tests = (*list_finished_tests(fact.item, branch), replace(fact.test, entry=index))
+    MERGE_TESTS.put(branch, fact.item, tests[-MAX_TESTS_PER_PULL:], index)
+
+
+def _store_user_test(branch: State, fact: UserTested, index: Index, now: Instant) -> None:
+    user = fact.test.files[0].repo
+    of_others = (test for test in USER_TESTS.of(branch).get(fact.item, ()) if test.files[0].repo != user)
+    USER_TESTS.put(branch, fact.item, (*of_others, replace(fact.test, entry=index)), index)
+
+
+def _store_offer(branch: State, fact: MergeTestOfferChanged, index: Index, now: Instant) -> None:
+    if fact.offer:
+        MERGE_TEST_OFFERS.put(branch, fact.runner, fact.offer, index)
+    else:
+        MERGE_TEST_OFFERS.drop(branch, fact.runner, index)
+
+
+NEEDS = DecisionNeeds(_list_read_keys)
+FOLDS = (
+    FactFold(MergeTested, _store_test),
+    FactFold(UserTested, _store_user_test),
+    FactFold(MergeTestOfferChanged, _store_offer),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(MergeTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
+    LogDescription(
+        MergeTested,
+        lambda fact, log: f"the test of the merge of {log.format_item(fact.item)} has ended: {fact.test.outcome}",
+    ),
+    # These two tell nothing of the user, which may be hidden from the readers of the pull request.
+    LogDescription(UserTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
+    LogDescription(UserTested, lambda fact, log: f"a test for the merge of {log.format_item(fact.item)} has ended"),
+    LogDescription(MergeTestOfferCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"),
+    LogDescription(
+        MergeTestOfferChanged,
+        lambda fact, log: f"the runner {fact.runner} {'tests' if fact.offer else 'no longer tests'} merges",
+    ),
+)

@@ -1,0 +1,210 @@
+"""Records the test results of pull requests, and what keeps one from passing without its stand-ins. Pure."""
+
+from collections.abc import Iterator
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Index, Instant, IssueId, PinStage
+from bot.features.agents.claims.of_repairs.facts import RepairNoted
+from bot.features.agents.runs.joint_rules import build_retest_request
+from bot.features.pulls.merging.facts import MergeStepDue, find_pinned_pull
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.record.fact import TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.pull_tests import (
+    MAX_RESULTS_PER_PULL,
+    PULL_TESTS,
+    UNDELIVERED_RESULTS,
+    CommitResult,
+    PinObstacle,
+    get_pull_tests,
+)
+from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.fold.facts import FactFold
+from bot.state.keys import make_item_key
+from bot.state.model import State
+
+MAX_TRIES_PER_HEAD = 5
+"""The number of pin commits on one head whose results are kept. Each is reported before its push, which may fail."""
+
+
+@kind("pins-called")
+class PinsCalled(FeatureInbound):
+    """A runner reports that the pull request ``item`` passes without stand-ins, or why it does not."""
+
+    item: IssueId
+    result: CommitResult | None = None
+    obstacle: PinObstacle | None = None
+
+
+@kind("push-announced")
+class PushAnnounced(FeatureInbound):
+    """An older runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
+
+    item: IssueId
+    result: CommitResult
+
+
+@kind("announced-push-found")
+class AnnouncedPushFound(FeatureInbound):
+    """The commit that was announced for the issue ``item`` is the head of ``pull``."""
+
+    item: IssueId
+    pull: IssueId
+
+
+@kind("undelivered-result-changed")
+class UndeliveredResultChanged(Fact):
+    """The issue ``item`` has a result that belongs to no pull request yet, or with ``None`` no longer has one."""
+
+    item: IssueId
+    result: CommitResult | None
+
+
+@kind("commit-tested")
+class CommitTested(Fact):
+    """The tests have passed on a commit of the pull request ``item``."""
+
+    item: IssueId
+    result: CommitResult
+
+
+@kind("pins-held-up")
+class PinsHeldUp(Fact):
+    """A runner could not make the pull request ``item`` pass without its stand-ins."""
+
+    item: IssueId
+    obstacle: PinObstacle
+
+
+def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
+    """Record what runners report of tests and pins, apart from the end of an attempt."""
+    state = situation.known
+    match inbound:
+        case PinsCalled():
+            return Decision((*_decide_pin_report(inbound, situation), TerminalCommandAnswered(())))
+        case PushAnnounced(issue, result):
+            return Decision((UndeliveredResultChanged(issue, result), TerminalCommandAnswered(())))
+        case AnnouncedPushFound(issue, pull) if found := UNDELIVERED_RESULTS.of(state).get(issue):
+            return Decision(tuple(deliver_result(issue, pull, found, state)))
+        case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(item, at, pull, state):
+            parent = inbound.old_head or pinned.head
+            return Decision(tuple(_keep_requests_open(pull, parent, inbound.new_head, state)))
+        case _:
+            return EMPTY_DECISION
+
+
+def deliver_result(issue: IssueId, pull: IssueId, result: CommitResult, state: State) -> Iterator[Fact]:
+    """Yield the facts that store the result of the work on ``issue`` with its pull request."""
+    yield CommitTested(pull, result)
+    if issue in UNDELIVERED_RESULTS.of(state):
+        yield UndeliveredResultChanged(issue, None)
+
+
+def _decide_pin_report(call: PinsCalled, situation: Situation) -> Iterator[Fact]:
+    """Yield the facts of a pin job's report. If no pin makes the tests pass, an agent is to look at the work."""
+    pull = call.item
+    if call.result:
+        yield CommitTested(pull, call.result)
+        yield from _keep_requests_open(pull, call.result.moved_from, call.result.commit, situation.known)
+    if call.obstacle:
+        yield PinsHeldUp(pull, call.obstacle)
+    if call.obstacle and call.obstacle.stage is PinStage.FAILS:
+        yield build_retest_request(pull, str(call.obstacle.at), situation.known, situation.now)
+
+
+def _keep_requests_open(pull: IssueId, parent: str, commit: str, state: State) -> Iterator[Fact]:
+    """Yield the fact that keeps a moved pin or a merge of the base from answering a request for changes."""
+    repair = get_repair_state(pull, state)
+    requests = tuple(
+        replace(request, heads=(*request.heads, commit)) if parent in request.heads else request
+        for request in repair.requests
+    )
+    if requests != repair.requests:
+        yield RepairNoted(pull, replace(repair, requests=requests))
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, PinsCalled | PushAnnounced | AnnouncedPushFound):
+        yield make_item_key(inbound.item)
+    if isinstance(inbound, AnnouncedPushFound) or (isinstance(inbound, MergeStepDue) and inbound.merges_base):
+        yield make_item_key(inbound.pull)
+
+
+def _fold_commit_tested(branch: State, fact: CommitTested, index: Index, now: Instant) -> None:
+    tests = get_pull_tests(fact.item, branch)
+    tests = replace(tests, results=add_result(tests.results, fact.result))
+    # The release exists by now, although ecos may not see the commit that pins it for a while.
+    if fact.result.moved_pins and tests.obstacle and tests.obstacle.stage is PinStage.RELEASE:
+        tests = replace(tests, obstacle=None)
+    PULL_TESTS.put(branch, fact.item, tests, index)
+
+
+def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[CommitResult, ...]:
+    """Return a pull request's results with ``new`` in place of an earlier one for its commit, and within the limits."""
+    same_commit = next((result for result in earlier if result.commit == new.commit), None)
+    if same_commit and not new.moved_from:
+        new = replace(new, moved_from=same_commit.moved_from, moved_pins=same_commit.moved_pins)
+    # While a pin is kept, the result with its stand-in says what a later request must move.
+    others = (result for result in earlier if result.commit != new.commit or (new.kept_pins and result.stand_ins))
+    results = [*others, new]
+    tries = [result for result in results if new.moved_from and result.moved_from == new.moved_from]
+    if len(tries) > MAX_TRIES_PER_HEAD:
+        results.remove(tries[0])
+    if len(results) > MAX_RESULTS_PER_PULL:
+        # Without the last result that needed stand-ins, nothing would hold the merge.
+        last_with_stand_ins = [result for result in results if result.stand_ins][-1:]
+        results.remove(next(result for result in results if result not in last_with_stand_ins))
+    return tuple(results)
+
+
+def _fold_undelivered_result(branch: State, fact: UndeliveredResultChanged, index: Index, now: Instant) -> None:
+    if fact.result:
+        UNDELIVERED_RESULTS.put(branch, fact.item, fact.result, index)
+    else:
+        UNDELIVERED_RESULTS.drop(branch, fact.item, index)
+
+
+def _fold_pins_held_up(branch: State, fact: PinsHeldUp, index: Index, now: Instant) -> None:
+    obstacle = replace(fact.obstacle, entry=index)
+    tests = replace(get_pull_tests(fact.item, branch), obstacle=obstacle)
+    PULL_TESTS.put(branch, fact.item, tests, index)
+
+
+def _describe_result(fact: CommitTested, log: LogFormatter) -> str:
+    condition = " with stand-ins" if fact.result.stand_ins else ""
+    has_failures = fact.result.has_old_failures or fact.result.unchecked_commands
+    outcome = "had no new failure" if has_failures else "passed its tests"
+    return f"{log.format_item(fact.item)} {outcome} at {fact.result.commit[:7]}{condition}"
+
+
+NEEDS = DecisionNeeds(_list_read_keys)
+FOLDS = (
+    FactFold(CommitTested, _fold_commit_tested),
+    FactFold(PinsHeldUp, _fold_pins_held_up),
+    FactFold(UndeliveredResultChanged, _fold_undelivered_result),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(PinsCalled, lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins"),
+    LogDescription(
+        PushAnnounced,
+        lambda call, log: f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}",
+    ),
+    LogDescription(
+        AnnouncedPushFound,
+        lambda found, log: f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}",
+    ),
+    LogDescription(
+        UndeliveredResultChanged,
+        lambda fact, log: (
+            f"the test result of {log.format_item(fact.item)} is {'pending' if fact.result else 'settled'}"
+        ),
+    ),
+    LogDescription(CommitTested, _describe_result),
+    LogDescription(
+        PinsHeldUp, lambda fact, log: f"the pins of {log.format_item(fact.item)} are held up: {fact.obstacle.stage}"
+    ),
+)

@@ -1,0 +1,88 @@
+"""Describes the review of a plan for the terminal and the dashboard. Pure."""
+
+import json
+from typing import Literal
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.plan_review.completion import is_outdated, stands_despite_repairs
+from bot.orchestrator.say.audience import Audience
+from bot.record.plain import from_plain
+from bot.record.proof import ReviewFinding
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
+from bot.state.views import get_issue_ref
+from bot.text.markdown.strip import strip_markdown
+from bot.text.templates import MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewedHead:
+    pull_request: str
+    commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReviewReport:
+    """What a reader is told about the review of a plan."""
+
+    profile: str
+    status: PlanReviewStatus
+    is_outdated: bool
+    words: str
+    """Sentences of ecos in plain text: the status with its reason, and what the review does not cover."""
+    findings: tuple[ReviewFinding, ...]
+    """A model's words. A place begins with the name of its repository."""
+    heads: tuple[ReviewedHead, ...]
+    seconds: float
+    """The time of all reviews of the plan."""
+    dollars: float | None
+    """Their cost, if any was reported or assumed."""
+
+
+def describe_plan_review(plan: IssueId, audience: Audience, language: Language) -> PlanReviewReport | None:
+    """Describe the newest review of ``plan``, or return None if it has none that the audience may see."""
+    state = audience.state
+    review = PLAN_REVIEWS.of(state).get(plan)
+    # The findings may quote any repository that the reviewer got.
+    if review is None or not all(map(audience.may_read_code, review.repos)):
+        return None
+    stored = audience.words(review.findings) if review.findings else "[]"
+    if stored is None:
+        return None
+    findings = from_plain(tuple[ReviewFinding, ...], json.loads(stored))
+    visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
+    left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
+    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state, audience.words)
+    words = TEXTS[language].plan_review(
+        profile=review.profile,
+        stage=review.stage.value,
+        count=len(findings),
+        outdated=has_changed,
+        only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
+        left_out=", ".join(left_out),
+        in_thread=audience.where is not None,
+    )
+    return PlanReviewReport(
+        profile=review.profile,
+        status=_get_status(review),
+        is_outdated=has_changed,
+        words=strip_markdown(words),
+        findings=findings,
+        heads=tuple(
+            ReviewedHead(str(get_issue_ref(state, pull)), head)
+            for pull, head in visible.items()
+            if pull.repo in review.repos
+        ),
+        seconds=review.total.time / 1000,
+        dollars=review.total.cost / MICROS_PER_DOLLAR or None,
+    )
+
+
+def _get_status(review: PlanReview) -> PlanReviewStatus:
+    if review.stage is PlanReviewStage.DONE:
+        return "worth-a-look" if review.findings else "nothing-found"
+    return "running" if review.stage is PlanReviewStage.RUNNING else "not-reviewed"

@@ -1,0 +1,132 @@
+"""Defines the calls and facts about pushes whose attempt may not report its success, and how they change the state."""
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, Index, Instant, IssueId
+from bot.features.agents.runs.facts import is_newly_opened
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    PROFILE_ACCOUNTS,
+    AgentAttempt,
+    Run,
+    Usage,
+    find_attempt,
+    get_profile_account,
+    get_usage_today,
+)
+from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
+from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@kind("push-called")
+class PushCalled(FeatureInbound):
+    """The attempt with ``token`` is about to push its work on the issue ``item``."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    delivery: Delivery
+    result: CommitResult | None = None
+
+
+@kind("pushed-work-found")
+class PushedWorkFound(FeatureInbound):
+    """GitHub shows that the work of the attempt with ``token``, which has ended, is in ``pull``."""
+
+    item: IssueId
+    token: Index
+    pull: IssueId
+    branch: str
+    """The branch of ``pull``, if the issue belongs to a joint run."""
+    has_commit: bool
+    """Whether ``pull`` has the very commit that was announced."""
+
+
+@kind("push-abandoned")
+class PushAbandoned(FeatureInbound):
+    """The issue ``item`` has ended, so ecos no longer waits for the push that was announced for it."""
+
+    item: IssueId
+
+
+@kind("pending-push-changed")
+class PendingPushChanged(Fact):
+    """The issue ``item`` has a push that lacks its pull request, or with ``None`` no longer has one."""
+
+    item: IssueId
+    push: PendingPush | None
+
+
+@kind("push-completed")
+class PushCompleted(Fact):
+    """The attempt that made ``push`` has succeeded after all, since its work is in ``pull``."""
+
+    item: IssueId
+    push: PendingPush
+    pull: IssueId
+
+
+def _fold_pending_push(branch: State, fact: PendingPushChanged, index: Index, now: Instant) -> None:
+    if fact.push:
+        PENDING_PUSHES.put(branch, fact.item, fact.push, index)
+    else:
+        PENDING_PUSHES.drop(branch, fact.item, index)
+
+
+def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: Instant) -> None:
+    """Count the attempt as if it had reported its pull request, and end the wait that its failure has caused."""
+    push = fact.push
+    if (run := AGENT_RUNS.of(branch).get(fact.item)) is None:
+        return
+    attempt = find_attempt(run, push.profile, push.token)
+    was_uncounted_today = attempt is not None and attempt.ending in NOT_STARTED_ENDINGS
+    account = get_profile_account(push.profile, branch)
+    ended_fault = (push.runner, fact.item.repo, AgentAttemptEnding.PUSH_FAILED)
+    account = replace(
+        account,
+        day=max(account.day, now // DAY),
+        today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
+        opened=account.opened + is_newly_opened(fact.pull, run, branch),
+        backoffs=tuple(
+            backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) != ended_fault
+        ),
+    )
+    PROFILE_ACCOUNTS.put(branch, push.profile, account, index)
+    if attempt and attempt.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS:
+        run = _count_as_success(run, attempt, push)
+    AGENT_RUNS.put(branch, fact.item, replace(run, pull=fact.pull), index)
+
+
+def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run:
+    broke_off = push.delivery is not None and push.delivery.broke_off
+    succeeded = replace(attempt, ending=AgentAttemptEnding.PULL_REQUEST, broke_off=broke_off)
+    use = Usage(turns=1) if push.repaired_pull else Usage(attempts=1)
+    attempts = tuple(succeeded if other is attempt else other for other in run.attempts)
+    return replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
+
+
+FOLDS = (FactFold(PendingPushChanged, _fold_pending_push), FactFold(PushCompleted, _fold_push_completed))
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        PushCalled,
+        lambda call, log: f"a runner is about to push {call.delivery.commit[:7]} for {log.format_item(call.item)}",
+    ),
+    LogDescription(
+        PushedWorkFound,
+        lambda found, log: f"{log.format_item(found.pull)} has the work on {log.format_item(found.item)}",
+    ),
+    LogDescription(PushAbandoned, lambda call, log: f"{log.format_item(call.item)} ended before its push was reported"),
+    LogDescription(
+        PendingPushChanged,
+        lambda fact, log: f"the push for {log.format_item(fact.item)} is {'pending' if fact.push else 'settled'}",
+    ),
+    LogDescription(
+        PushCompleted, lambda fact, log: f"the attempt at {log.format_item(fact.item)} has succeeded after all"
+    ),
+)

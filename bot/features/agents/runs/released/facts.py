@@ -1,0 +1,94 @@
+"""Folds the facts with which version 0.3.0 booked planners and the reviews of plans. No rule makes them. Pure."""
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.agents.runs.jobs.booking import JobBooked, store_booking
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.attempts import (
+    PROFILE_ACCOUNTS,
+    JobBooking,
+    ReviewBooking,
+    ReviewCharge,
+    Usage,
+    add_usage_today,
+    get_profile_account,
+)
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@dataclass(frozen=True, slots=True)
+class ReadingBooking:
+    token: str
+    most_time: int
+    most_cost: int | None
+    time: int = 0
+    cost: int | None = None
+
+
+@kind("reading-booked")
+class ReadingBooked(Fact):
+    """``profile`` has this running planner now, or none. ``charge`` is added to what it has used today."""
+
+    profile: str
+    booking: ReadingBooking | None
+    charge: Usage = Usage()
+
+
+@dataclass(frozen=True, slots=True)
+class PlanReviewBooking:
+    plan: IssueId
+    author: str
+    review: ReviewBooking
+
+
+@kind("plan-review-booked")
+class PlanReviewBooked(Fact):
+    """The review of a plan has begun or reported its use."""
+
+    booking: PlanReviewBooking
+
+
+@kind("plan-review-charged")
+class PlanReviewCharged(Fact):
+    """The review of ``plan`` has ended, and counts for the reviewer's day."""
+
+    plan: IssueId
+    charge: ReviewCharge
+
+
+def _charge(branch: State, profile: str, usage: Usage, index: Index, now: Instant, *, is_review: bool) -> None:
+    account = add_usage_today(get_profile_account(profile, branch), usage, now)
+    others = tuple(job for job in account.jobs if (job.reviewed_plan is not None) != is_review)
+    PROFILE_ACCOUNTS.put(branch, profile, replace(account, jobs=others), index)
+
+
+def _fold_reading(branch: State, fact: ReadingBooked, index: Index, now: Instant) -> None:
+    _charge(branch, fact.profile, fact.charge, index, now, is_review=False)
+    if old := fact.booking:
+        use = ReviewBooking(old.token, fact.profile, now, old.most_time, old.most_cost, old.time, old.cost)
+        store_booking(branch, JobBooked(JobBooking(use)), index, now)
+
+
+def _fold_review_booked(branch: State, fact: PlanReviewBooked, index: Index, now: Instant) -> None:
+    old = fact.booking
+    store_booking(branch, JobBooked(JobBooking(old.review, old.plan, old.author)), index, now)
+
+
+def _fold_review_charged(branch: State, fact: PlanReviewCharged, index: Index, now: Instant) -> None:
+    _charge(branch, fact.charge.profile, fact.charge.usage, index, now, is_review=True)
+
+
+FOLDS = (
+    FactFold(ReadingBooked, _fold_reading),
+    FactFold(PlanReviewBooked, _fold_review_booked),
+    FactFold(PlanReviewCharged, _fold_review_charged),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        ReadingBooked, lambda fact, log: f"the reading of {fact.profile} {'runs' if fact.booking else 'is charged'}"
+    ),
+    LogDescription(PlanReviewBooked, lambda fact, log: f"{fact.booking.review.profile} reviews a plan"),
+    LogDescription(PlanReviewCharged, lambda fact, log: f"the review of a plan is charged to {fact.charge.profile}"),
+)

@@ -1,0 +1,18 @@
+"""Registers the watch over the work on runners' branches with the core."""
+
+from bot.features.agents.runs.removals import facts, reopening, rules
+from bot.features.agents.runs.removals.watcher import BranchWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+
+REMOVALS = Feature(
+    folds=facts.FOLDS,
+    tables=(REMOVED_WORK, BRANCH_READINGS),
+    message_renderers=(reopening.MESSAGE_RENDERER,),
+    log_descriptions=facts.LOG_DESCRIPTIONS,
+    write_kinds=(reopening.WRITE_KIND,),
+    rules=(rules.decide_branch_work, reopening.decide_reopening),
+    decision_inputs=(rules.NEEDS,),
+    workers=(BranchWatcher,),
+)

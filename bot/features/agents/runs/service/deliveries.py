@@ -1,0 +1,88 @@
+"""Turns what a runner reports about a commit into a record, and hands such records to later attempts."""
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.findings.of_commits import JudgedCommit
+from bot.findings.stored_commits import list_judged_commits, read_proof
+from bot.record.codec import encode_document
+from bot.record.proof import CommitProof, UnpublishedChange, clean_proof
+from bot.record.text import Text
+from bot.runner_api.runs import PushedWork, RunnerJob
+from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+
+
+def build_delivery(
+    calls: Calls, caller: Caller, booking: AttemptBooking, work: PushedWork, *, pull: IssueId, broke_off: bool
+) -> tuple[Delivery, list[Text]]:
+    """Return the record of ``work``, and the texts that must be stored with it."""
+    issue = booking.item
+    proof = clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
+    if proof and not caller.for_terminal:
+        # An agent may have this token, and could hide its diff behind another one.
+        proof = replace(proof, diff_digest="")
+    summary, tests, proof_text = (
+        calls.build_text(words, issue) if words else None
+        for words in (work.summary, "\n".join(work.tests), encode_document(proof).decode() if proof else "")
+    )
+    restored = proof.earlier_tests.restored_commits if proof and proof.earlier_tests else ()
+    # Only known commits go into the log, from which nothing can be erased.
+    known = (row.commit for rows in RUNNER_DELIVERIES.of(caller.state).values() for row in rows)
+    attempt = find_attempt(AGENT_RUNS.of(caller.state).get(issue), caller.holder.agent, booking.token)
+    delivery = Delivery(
+        pull=pull,
+        commit=work.commit,
+        summary=summary.id if summary else None,
+        tests=tests.id if tests else None,
+        is_repair=booking.turn,
+        broke_off=broke_off,
+        proof=proof_text.id if proof_text else None,
+        fails_earlier_tests=proof is not None and proof.fails_earlier_tests,
+        ignores_failures=proof is not None and proof.ignores_failures,
+        restored_commits=tuple(sorted({*restored}.intersection(known))),
+        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(issue, caller.state),
+        starts_over=not booking.turn and issue in REMOVED_WORK.of(caller.state),
+        sources=tuple(map(RepoId, work.sources)),
+        triggers=attempt.triggers if attempt else (),
+        has_uncovered_folders=proof is not None and bool(proof.uncovered_folders),
+        lacks_work=proof is not None and any(change.may_be_work for change in proof.unpublished or ()),
+    )
+    return delivery, [text for text in (summary, tests, proof_text) if text]
+
+
+def build_amended_proof(
+    calls: Calls, caller: Caller, issue: IssueId, unpublished: tuple[UnpublishedChange, ...] | None
+) -> list[Text]:
+    """Return the proof of the last commit for ``issue`` with ``unpublished``, or nothing if that is no news."""
+    deliveries = RUNNER_DELIVERIES.of(caller.state).get(issue)
+    proof = read_proof(deliveries[-1], caller.get_stored_text) if deliveries else None
+    if proof is None or unpublished in (None, proof.unpublished or ()):
+        return []
+    amended = clean_proof(replace(proof, unpublished=unpublished))
+    return [calls.build_text(encode_document(amended).decode(), issue)]
+
+
+def list_commits_to_judge(job: RunnerJob, issue: IssueId, caller: Caller) -> tuple[JudgedCommit, ...]:
+    """List the earlier commits that the runner of ``job`` needs to reach the same verdicts as the bot."""
+    if job.pull_request is None:
+        return ()
+    pull = IssueId(issue.repo, job.pull_request)
+    weakening = map_weakening_commits(pull, caller.state)
+    return tuple(
+        commit
+        for judged_issue in sorted({issue, *weakening.values()})
+        for commit in list_judged_commits(judged_issue, pull, caller.state, caller.get_stored_text)
+    )
+
+
+def _find_announced_proof(issue: IssueId, commit: str, caller: Caller) -> CommitProof | None:
+    """Return the proof with which ``commit`` was announced, since an older runner may complete that push."""
+    push = PENDING_PUSHES.of(caller.state).get(issue)
+    if push and push.delivery and push.delivery.commit == commit:
+        return read_proof(push.delivery, caller.get_stored_text)
+    return None

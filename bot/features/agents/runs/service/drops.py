@@ -1,0 +1,101 @@
+"""Drops an issue for the terminal, and says how far that is."""
+
+from collections.abc import Iterable
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, ItemState, Language
+from bot.features.agents.runs.drops.effects import fetch_drop_effects
+from bot.features.agents.runs.drops.facts import DropCalled, DropRefusal
+from bot.features.agents.runs.drops.texts import describe_effects
+from bot.features.pulls.merging.job_wait_texts import explain_job_wait
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.say.audience import Audience
+from bot.runner_api import drops as types
+from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending, list_pending_drops
+from bot.state.feature_tables.job_waits import find_untaken_job
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.repairs import list_repair_causes
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+
+_MESSAGES_BY_STAGE = {
+    "closing": "ecos has yet to close {issue} or its pull request. `ecos why '{issue}'` says why.",
+    "due": "The work of {issue} is still in {pull}, which is not merged until a runner of {profile} takes it out.",
+    "conflict": (
+        "The revert of {issue} has conflicts in {pull}, which ecos does not merge until they are resolved. "
+        "A runner of {profile} gives them to an agent."
+    ),
+    "fault": "The revert of {issue} could not be pushed to {pull}. `ecos run logs '{pull}'` says why.",
+    "out": "Dropped {issue}.",
+    "merged": "{pull} was merged before the work of {issue} was out. Revert it in a new pull request.",
+    "reopened": "{issue} was reopened, which has ended its drop.",
+}
+
+
+async def drop_issue(calls: Calls, caller: Caller, request: types.DropIssue) -> types.DropPreview:
+    """Return what the drop does, and begin it if it is confirmed. Raises UserMistake and Outage."""
+    state = caller.state
+    ports = caller.ports
+    issue = caller.resolve_item(request.item)
+    effects = await fetch_drop_effects(issue, state, ports.github.send)
+    audience = _build_audience(caller)
+    sentences = tuple(map(str, describe_effects(effects, audience, Language.ENGLISH)))
+    if effects.refusal not in (None, DropRefusal.DROPPED):
+        raise UserMistake(sentences[0])
+    if request.confirm and not effects.refusal:
+        await calls.submit_and_await_decision(DropCalled(issue, DASHBOARD_OPERATOR, effects))
+
+    def name_items(items: Iterable[IssueId | None]) -> tuple[str, ...]:
+        return tuple(str(get_issue_ref(state, item)) for item in items if item)
+
+    return types.DropPreview(
+        item=str(get_issue_ref(state, issue)),
+        title=audience.get_title_text(issue) or "",
+        is_dropped=effects.refusal is DropRefusal.DROPPED,
+        pull_requests=name_items((effects.pull, *effects.pulls_to_close)),
+        built_on_it=name_items(effects.built_on_it),
+        waiting_for_it=name_items(effects.waiting_for_it),
+        sentences=sentences,
+    )
+
+
+def describe_progress(caller: Caller, request: types.FollowDrop) -> types.DropProgress:
+    state = caller.state
+    issue = caller.resolve_item(request.item)
+    drop = DROPS.of(state).get(issue)
+    stage = _name_stage(issue, drop, state) if drop else "reopened"
+    if stage == "due" and drop and drop.pull and (wait := _explain_untaken_revert(drop.pull, caller)):
+        message = f"{get_issue_ref(state, drop.pull)} {wait}"
+        return types.DropProgress(stage=stage, message=message, waits_for_runner=True)
+    message = _MESSAGES_BY_STAGE[stage]
+    if stage == "out" and drop and drop.pull and list_repair_causes(drop.pull, state):
+        message += " {pull} needs a repair, which a runner of {profile} gives to an agent."
+    message = message.format(
+        issue=get_issue_ref(state, issue),
+        pull=drop and drop.pull and get_issue_ref(state, drop.pull),
+        profile=drop and drop.profile,
+    )
+    return types.DropProgress(stage=stage, message=message)
+
+
+def _explain_untaken_revert(pull: IssueId, caller: Caller) -> str:
+    """Explain the wait of the next revert in ``pull``. That of an earlier job does not count."""
+    wait = find_untaken_job(pull, caller.state)
+    if wait is None or all(drop.at != wait.since for drop in list_pending_drops(pull, caller.state).values()):
+        return ""
+    return explain_job_wait(pull, wait, _build_audience(caller), Language.ENGLISH)
+
+
+def _build_audience(caller: Caller) -> Audience:
+    ports = caller.ports
+    return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
+
+
+def _name_stage(issue: IssueId, drop: IssueDrop, state: State) -> str:
+    if any(has_state(item, ItemState.OPEN, state) for item in (issue, *drop.pulls_to_close)):
+        return "closing"
+    if drop.stage is DropStage.OUT or is_drop_pending(drop, state):
+        return drop.stage.value
+    return "merged" if drop.pull and has_state(drop.pull, ItemState.MERGED, state) else "out"

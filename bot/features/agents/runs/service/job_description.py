@@ -1,0 +1,167 @@
+"""Describes the job that a runner gets: its issue, its dependencies, and what its attempt may use."""
+
+from msgspec.structs import replace as replace_struct
+
+from bot.api.caller import Caller
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.fallbacks import has_fallback
+from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.service.deliveries import list_commits_to_judge
+from bot.features.agents.runs.service.joint_selection import describe_joint_run
+from bot.features.agents.runs.service.questions import get_item_language
+from bot.features.agents.runs.service.units import compute_remaining
+from bot.findings.stored_commits import read_proof
+from bot.runner_api import runs as types
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MICROS_PER_DOLLAR,
+    AttemptBooking,
+    Run,
+)
+from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
+from bot.state.feature_tables.held_workflows import find_approved_workflows
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.state.feature_tables.merge_tests import list_finished_tests
+from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.pin_trials import has_failed_with_pins
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.state.model import State
+from bot.state.visibility import may_readers_know
+from bot.work.joint import list_unmerged_prerequisites
+
+MAX_DEPENDENCIES_PER_JOB = 20
+
+
+async def describe_job(caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None) -> types.RunnerJob:
+    """Describe the job for ``item``, without the fields that the log decides.
+
+    A waived dependency is left out, because it would hold back the pull request.
+    """
+    row = await caller.describe_item(item)
+    work = caller.build_work_model()
+    state = caller.state
+    name = str(caller.format_item_name(item))
+    unmerged_basis = [
+        issue
+        for issue in list_unmerged_prerequisites(item, work)
+        if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
+    ]
+    met_dependencies = [
+        dependency.item
+        for dependency in work.find_direct_dependencies(item)
+        if not dependency.order and work.is_dependency_met(item, dependency)
+    ]
+    dependency_names = (
+        str(caller.format_item_name(blocker))
+        for blocker in (*unmerged_basis, *met_dependencies)
+        if may_readers_know(state, blocker.repo, item.repo)
+    )
+    return types.RunnerJob(
+        item=name,
+        repository=name.partition("#")[0],
+        number=item.number,
+        title=row["title"] or "",
+        url=row.get("url", ""),
+        language=get_item_language(caller, item).value,
+        attempt=0,
+        pull_request=pull.number if pull else None,
+        branch=branch,
+        depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
+    )
+
+
+def add_attempt_to_job(
+    caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
+) -> types.RunnerJob | None:
+    """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
+    if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
+        return None
+    attempt = run.attempts[-1]
+    budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
+    run_after_failure = replace(run, used=run.used + booking.usage)
+    member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
+    judged = list_commits_to_judge(job, booking.item, caller)
+    approved = find_approved_workflows(booking.item, state)
+    return replace_struct(
+        job,
+        judged_commits=judged,
+        weakening_commits=tuple(dict.fromkeys(row.commit for row in judged if row.weakens_tests)),
+        joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
+        dropped=_name_dropped_bases(caller, booking.item),
+        issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
+        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
+        commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
+        tries_pins=bool(job.pull_request and has_failed_with_pins(IssueId(booking.item.repo, job.pull_request), state)),
+        takes_delivery=True,
+        takes_results=True,
+        takes_pushes=True,
+        takes_proof=True,
+        takes_transcript=True,
+        takes_replies=True,
+        takes_workflows=True,
+        approved_workflows=approved.diff.digest if approved else "",
+        books_reviews=True,
+        is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
+        earlier_push=_describe_earlier_push(caller, booking),
+        attempt=attempt.number,
+        turn=run.total.turns + 1 if booking.turn else 0,
+        token=booking.token,
+        seconds=booking.time / 1000,
+        dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / MICROS_PER_DOLLAR,
+        seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
+        dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
+        needs_repair=attempt.repairs,
+        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
+        has_fallback=has_fallback(booking, state, booking.seen),
+        fallback=attempt.profile if attempt.profile in run.chain[1:] else "",
+        taken_over=_describe_hand_over(run),
+        is_last_today=not budget.has_attempts_left_today,
+    )
+
+
+def _describe_hand_over(run: Run) -> tuple[str, str] | None:
+    match run.attempts:
+        case [*_, before, running] if before.profile != running.profile and before.profile in run.chain:
+            return before.profile, before.ending or ""
+        case _:
+            return None
+
+
+def _list_commits_before_plan(
+    caller: Caller, state: State, job: types.RunnerJob, issue: IssueId
+) -> tuple[tuple[int, str], ...]:
+    """List the commits against which the last test of the merge has failed, if it has."""
+    tests = list_finished_tests(IssueId(issue.repo, job.pull_request), state) if job.pull_request else []
+    return tuple(row for test in tests[-1:] for row in test.commits_before_plan if row[0] in caller.sees)
+
+
+def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:
+    push = PENDING_PUSHES.of(caller.state).get(booking.item)
+    delivery = push.delivery if push else None
+    if delivery is None or delivery.is_repair != booking.turn:
+        return None
+    summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
+    return types.EarlierPush(
+        commit=delivery.commit,
+        summary=summary or "",
+        broke_off=delivery.broke_off,
+        proof=read_proof(delivery, caller.get_stored_text),
+    )
+
+
+def _name_dropped_bases(caller: Caller, issue: IssueId) -> tuple[str, ...]:
+    """Name what ``issue`` and its joint pull request go on without, as far as their readers may know of it."""
+    state = caller.state
+    items = filter(None, (issue, find_joined_pull(issue, state)))
+    bases = {basis for item in items for basis in list_dropped_bases(item, state)}
+    known = (basis for basis in sorted(bases) if may_readers_know(state, basis.repo, issue.repo))
+    return tuple(str(name) for name in map(caller.format_item_name, known) if name)
+
+
+def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
+    """Return the number of a dropped issue whose revert conflicts in the joint pull request of ``issue``."""
+    pull = find_joined_pull(issue, state)
+    drops = list_pending_drops(pull, state) if pull else {}
+    return next((dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT), None)

@@ -1,0 +1,42 @@
+"""Passes orders and results between a runner and the part of the bot that has posted its job."""
+
+from typing import Any
+
+from bot.api.caller import Caller
+from bot.features.agents.runs.jobs.booking import JobStartCalled
+from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.service.jobs.kind import JobKind
+from bot.features.agents.runs.turn import TurnCause
+from bot.orchestrator.jobs.board import Lease
+from bot.record.draft import CrewFault
+from bot.state.feature_tables.attempts import find_job_booking
+
+
+class PostedJobs(JobKind[Any]):
+    """Serves the posted jobs of all kinds, so that a new one needs no class."""
+
+    async def build_order(self, caller: Caller, lease: Lease) -> object | None:
+        """Return the newest order. If the agent may not work now, the job fails, since a person waits for it."""
+        posted = lease.posted
+        assert posted
+        taker = lease.taker
+        if posted.uses_agent:
+            await self.runner_calls.submit(JobStartCalled(taker.agent, lease.token, taker.limits))
+            if find_job_booking(lease.token, caller.state) is None:
+                obstacle = build_budget(taker.agent, caller.state, caller.ports.now(), taker.limits).find_job_obstacle()
+                posted.end(CrewFault.AGENT_PAUSED if obstacle is TurnCause.PAUSED else CrewFault.AGENT_LIMIT)
+                return None
+        posted.agent = taker.agent
+        posted.covered_repos = frozenset(caller.state.repositories) if taker.is_operators else taker.works
+        posted.on_change()
+        return posted.build_order()
+
+    async def record_result(self, caller: Caller, lease: Lease, result: Any) -> bool:
+        if lease.posted is None or not self.is_wanted(caller, lease):
+            return False
+        lease.posted.result = result
+        lease.posted.on_change()
+        return True
+
+    def is_wanted(self, caller: Caller, lease: Lease) -> bool:
+        return lease.posted in caller.ports.job_board.posted and not (lease.posted and lease.posted.failure)

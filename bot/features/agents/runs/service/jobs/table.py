@@ -1,0 +1,22 @@
+"""Lists the kinds of jobs that follow from the state, in the order in which they are done."""
+
+from typing import Any
+
+from bot.features.agents.runs.service.jobs.kind import JobKind
+from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
+from bot.features.agents.runs.service.jobs.pin_trials import PinTrialJobs
+from bot.features.agents.runs.service.jobs.pins import PinJobs
+from bot.features.agents.runs.service.jobs.plan_reviews import PlanReviewJobs
+from bot.features.agents.runs.service.jobs.reverts import RevertJobs
+from bot.features.agents.runs.service.jobs.user_tests import UserTestJobs
+from bot.features.agents.runs.service.jobs.verdicts import VerdictJobs
+
+JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
+    VerdictJobs,
+    RevertJobs,
+    PinJobs,
+    MergeTestJobs,
+    UserTestJobs,
+    PinTrialJobs,
+    PlanReviewJobs,
+)

@@ -1,0 +1,93 @@
+"""Describes the profiles with which a runner asks for jobs, and keeps the stored offers in step with them."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.basics.errors import UserMistake
+from bot.features.agents.runs.merge_test_facts import MergeTestOfferCalled
+from bot.features.agents.runs.service.agent_callers import build_agent_caller, validate_profile_name
+from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
+from bot.features.agents.runs.service.units import convert_limits_to_settings
+from bot.messaging.tokens import OPERATOR_GRANT
+from bot.orchestrator.jobs.job import Taker, TakerReviewer
+from bot.record.merge_tests import MergeTestOffer
+from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, TakeJob
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+
+
+async def describe_takers(caller: Caller, request: TakeJob) -> list[Taker]:
+    """Describe the usable profiles of ``request``."""
+    profiles = [profile for profile in request.profiles if not profile.fault]
+    if caller.grant != OPERATOR_GRANT:
+        return [await _describe_taker(caller, request, profile) for profile in profiles[:1]]
+    takers = []
+    for profile in profiles:
+        with suppress(UserMistake):  # It may have run for another bot, or its agent may not be confirmed yet.
+            takers.append(await _describe_taker(caller, request, profile))
+    return takers
+
+
+async def build_taker_caller(caller: Caller, profile: str) -> Caller:
+    """Return the caller with whose rights ``profile`` does jobs: its agent, or for a machine the operator."""
+    if caller.grant == OPERATOR_GRANT and profile == MACHINE_PROFILE:
+        return replace(caller, for_terminal=True)
+    return await build_agent_caller(caller, profile)
+
+
+async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProfile) -> Taker:
+    agent = await build_taker_caller(caller, profile.name)
+    reviewer = None
+    if offered := profile.reviewer:
+        limits = convert_limits_to_settings(offered.limits)
+        reviewer = TakerReviewer(validate_profile_name(offered.name), limits, offered.has_wrapper)
+    return Taker(
+        agent=agent.holder.agent,
+        runner=request.runner,
+        profile=profile.name,
+        kinds=frozenset(profile.kinds),
+        works=agent.works,
+        is_operators=agent.for_terminal,
+        takes_all_jobs=agent.for_terminal or caller.grant.takes_all_jobs,
+        has_wrapper=profile.has_wrapper,
+        patterns=profile.patterns,
+        limits=convert_limits_to_settings(profile.limits),
+        reviewer=reviewer,
+        plan=agent.resolve_item(request.plan) if request.plan else None,
+        only=frozenset(request.only),
+        stays=request.stays,
+    )
+
+
+def name_offer(agent: str, runner: str, *, is_operators: bool) -> str:
+    # An agent's token must not replace or withdraw the offer of the operator's runner.
+    return f"{agent}/{runner}" + ("" if is_operators else " (remote)")
+
+
+def build_offer(taker: Taker) -> MergeTestOffer | None:
+    is_remote = not taker.is_operators
+    has_wrapper = taker.has_wrapper or is_remote  # Only the operator can say that code needs none.
+    if not taker.patterns:
+        return None
+    return MergeTestOffer(taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs)
+
+
+async def store_offer(calls: Calls, name: str, offer: MergeTestOffer | None) -> bool:
+    """Store or withdraw the offer ``name``, and return whether that is news."""
+    if MERGE_TEST_OFFERS.of(calls.replica.state).get(name) == offer:
+        return False
+    await calls.submit_and_await_decision(MergeTestOfferCalled(name, offer))
+    return True
+
+
+async def renew_offers(calls: Calls, caller: Caller, runner: str, takers: Sequence[Taker]) -> None:
+    """Make ``takers`` the stored offers of ``runner``, from which a request to merge learns who will test it."""
+    is_operators = caller.grant == OPERATOR_GRANT
+    stored = MERGE_TEST_OFFERS.of(caller.state).values()
+    agents = {offer.profile for offer in stored} if is_operators else {caller.grant.name}
+    offers: dict[str, MergeTestOffer | None] = dict.fromkeys(sorted(agents))
+    offers |= {taker.agent: build_offer(taker) for taker in takers if MergeTestJobs.name in taker.kinds}
+    for agent, offer in offers.items():
+        await store_offer(calls, name_offer(agent, runner, is_operators=is_operators), offer)

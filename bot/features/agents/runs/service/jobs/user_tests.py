@@ -1,0 +1,121 @@
+"""Lists the users outside a merge that runners must test with a changed library, and takes their results."""
+
+from collections.abc import Iterator
+
+from bot.api.caller import Caller
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
+from bot.features.agents.runs.merge_test_facts import UserTestCalled
+from bot.features.agents.runs.service.commit_results import build_unchecked_commands
+from bot.features.agents.runs.service.jobs.kind import JobKind
+from bot.features.pulls.merging.outside.announcing import USER_TEST_KIND, describe_user_job
+from bot.orchestrator.jobs.board import Lease
+from bot.orchestrator.jobs.job import Job, JobView, Readiness
+from bot.runner_api.merge_tests import PullHead, ReportUserTest, UserTestJob
+from bot.runner_api.runs import SiblingRepository
+from bot.state.feature_tables.merge_tests import (
+    MergedFiles,
+    MergeTest,
+    MergeTestOutcome,
+    NamedFailures,
+    find_last_user_test_entry,
+)
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, UserTestOrder
+from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.model import State
+from bot.state.visibility import may_show_code
+
+
+class UserTestJobs(JobKind[ReportUserTest]):
+    name = USER_TEST_KIND
+    result_type = ReportUserTest
+
+    def list_jobs(self, view: JobView) -> Iterator[Job]:
+        state = view.state
+        due_tests = _map_due_tests(state)
+        for pull, (request, order) in due_tests.items():
+            job = describe_user_job(pull, order.user, order.tester, (other for other, _ in order.heads), state)
+            yield replace(job, version=_format_version(request, order), awaited_since=request.at)
+        for request, pinned in list_moving_pulls(state, view.now):
+            user = next(
+                (user for user in pinned.outside_users if user.tester and user.repo in state.repositories), None
+            )
+            if user and pinned.pull not in due_tests and not request.ignores_checks(pinned):
+                job = describe_user_job(pinned.pull, user.repo, user.tester, (), state)
+                yield replace(job, readiness=Readiness.COMING)
+
+    async def build_order(self, caller: Caller, lease: Lease) -> UserTestJob | None:
+        state = caller.state
+        if (order := _find_leased_order(lease, state)) is None:
+            return None
+        stood_in = {
+            other for pull, head in order.heads for row in list_stand_ins(pull, head, state) for other in row.pulls
+        }
+        pulls = sorted(stood_in.union(pull for pull, _ in order.heads))
+
+        def describe_repository(repo: RepoId) -> SiblingRepository:
+            numbers = tuple(pull.number for pull in pulls if pull.repo == repo)
+            return SiblingRepository(str(state.repositories[repo].snapshot.name), repo, pull_requests=numbers)
+
+        return UserTestJob(
+            pull_request=lease.job.subject,
+            repository=describe_repository(lease.item.repo).repository,
+            number=lease.item.number,
+            profile=order.tester,
+            user=describe_repository(order.user),
+            libraries=tuple(map(describe_repository, _list_shown_libraries(order, caller))),
+            heads=tuple(PullHead(pull.repo, pull.number, head) for pull, head in order.heads),
+            has_unmoved_pins=bool(stood_in),
+        )
+
+    async def record_result(self, caller: Caller, lease: Lease, result: ReportUserTest) -> bool:
+        if (order := _find_leased_order(lease, caller.state)) is None:
+            return False
+        pull = lease.item
+        repos = (order.user, *order.libraries)
+        if result.outcome in ("passed", "failed"):
+            files = tuple(MergedFiles(RepoId(row.repository_id), row.commits, row.tree or "") for row in result.files)
+            if [row.repo for row in files] != [order.user, *_list_shown_libraries(order, caller)]:
+                raise UserMistake("`files` must be those of the user and of each library, in the job's order")
+        else:
+            files = tuple(MergedFiles(repo, ()) for repo in repos)
+        unchecked, texts = build_unchecked_commands(self.calls, pull, result.unchecked_commands)
+        names = [self.calls.build_text(name, pull) for name in result.new_failures]
+        failures = NamedFailures(tuple(name.id for name in names), max(result.new_failure_count, len(names)), repos)
+        test = MergeTest(
+            outcome=MergeTestOutcome(result.outcome),
+            files=files,
+            has_stand_ins=result.has_stand_ins,
+            unchecked_commands=unchecked,
+            failures=failures if names else None,
+        )
+        await self.calls.submit_and_await_decision(UserTestCalled(pull, test), *texts, *names)
+        return True
+
+
+def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, UserTestOrder]]:
+    return {
+        pinned.pull: (request, order)
+        for _, request in sorted(MERGE_REQUESTS.of(state).items())
+        for pinned in request.waiting_pulls
+        if pinned.note and (order := pinned.note.user_test)
+        if pinned.pull in state.items and order.user in state.repositories
+        if order.after == find_last_user_test_entry(order.user, state)
+    }
+
+
+def _format_version(request: MergeRequest, order: UserTestOrder) -> str:
+    return repr((request.entry, order))
+
+
+def _find_leased_order(lease: Lease, state: State) -> UserTestOrder | None:
+    """Return the order for which ``lease`` was given, if that is still due."""
+    due = _map_due_tests(state).get(lease.item)
+    return due[1] if due and _format_version(*due) == lease.job.version else None
+
+
+def _list_shown_libraries(order: UserTestOrder, caller: Caller) -> list[RepoId]:
+    """List the libraries whose code may go to the runner, and into a checkout of the user."""
+    return [repo for repo in order.libraries if repo in caller.sees and may_show_code(caller.state, repo, order.user)]

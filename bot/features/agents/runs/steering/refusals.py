@@ -1,0 +1,72 @@
+"""Defines and renders the refusals of ``/ecos run`` and ``/ecos close``. A success gets only a reaction."""
+
+from enum import StrEnum
+from typing import ClassVar
+
+from bot.basics.vocabulary import IssueId
+from bot.features.agents.split.texts import SplitMistake, render_split_problem
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.text.templates import MessageTemplates
+from bot.work.manual_steps import MANUAL_STEP_LABEL
+
+TEXTS = MessageTemplates(__file__)
+
+
+class RefusalReason(StrEnum):
+    """Why an item is not started or not closed. Each value is an entry of the macro ``refused``."""
+
+    NO_NEW_COMMENT = "no-new-comment"
+    NO_OPEN_ISSUE = "no-open-issue"
+    NO_RIGHT = "no-right"
+    NO_PLAN = "no-plan"
+    MANUAL_STEP = "manual-step"
+    PROPOSAL = "proposal"
+    STOPPED = "stopped"
+    UNSPLIT = "unsplit"
+    TAKEN = "taken"
+    NOT_MERGED = "not-merged"
+    OPEN_WORK = "open-work"
+
+
+@kind("steering-refused")
+class SteeringRefused(Message):
+    """Says what about ``item`` keeps a command from starting or closing anything."""
+
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+    reason: RefusalReason
+
+
+@kind("run-choice-refused")
+class RunChoiceRefused(Message):
+    """Says that nothing was started, since the plan cannot run as the person chose."""
+
+    failed: ClassVar[bool] = True
+
+    mistake: SplitMistake
+
+
+def _render_refusal(message: SteeringRefused, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    if not audience.can_see_item(message.item):
+        return texts.unchanged()
+    return texts.refused(
+        why=message.reason.value,
+        item=audience.render_item_link(message.item),
+        name=str(audience.render_short_name(message.item)),
+        manual_label=MANUAL_STEP_LABEL,
+    )
+
+
+def _render_refused_choice(message: RunChoiceRefused, audience: Audience) -> str:
+    problem = render_split_problem("", message.mistake.what, message.mistake.item, audience)
+    return f"{TEXTS[audience.language].unchanged()} {problem}"
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(SteeringRefused, _render_refusal),
+    MessageRenderer(RunChoiceRefused, _render_refused_choice),
+)

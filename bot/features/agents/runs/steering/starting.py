@@ -1,0 +1,155 @@
+"""Carries out ``/ecos run``, which records the same requests as the dashboard's button Run.
+
+A request stands in for the label that runners need. It approves no text, and names no profile.
+"""
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.commands.arguments import ArgumentSlot
+from bot.features.agents.runs.limits import is_base_failing
+from bot.features.agents.runs.requests import RunRequested
+from bot.features.agents.runs.steering.commands import RunCommand, list_targets_of_person
+from bot.features.agents.runs.steering.refusals import RefusalReason, RunChoiceRefused, SteeringRefused
+from bot.features.agents.split.rights import fetch_write_rights
+from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
+from bot.features.agents.split.texts import SplitMistake
+from bot.features.plans.drafts.table import list_open_drafts
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
+)
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.detail import FeatureDetail
+from bot.record.draft import DraftPurpose
+from bot.record.kind import kind
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.observed import LateCommandSkipReason
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
+from bot.state.keys import make_item_key
+from bot.state.model import State
+from bot.work.manual_steps import is_manual_step
+from bot.work.reasons import WorkStatus
+from bot.work.runnable import is_plan, list_issues_to_request, list_issues_to_run
+from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.stops import find_stopped_plan, has_own_stop
+
+
+@kind("start-listed")
+class StartListed(FeatureDetail):
+    """What a person's new ``/ecos run`` for ``item`` would start. Finding that takes the whole state."""
+
+    item: IssueId
+    issues: tuple[IssueId, ...] = ()
+    """The issues to request."""
+    refusal: SteeringRefused | None = None
+    run_options: RunOptions | None = None
+    """None unless ``item`` is a plan."""
+    writable: tuple[RepoId, ...] = ()
+    """The repositories of a plan's issues in which the person may write."""
+    despite_base: bool = False
+    """Whether the base branch of a single issue fails, so that the issue may be its fix."""
+
+
+def list_start(item: IssueId, state: State) -> StartListed:
+    """Return what a start of ``item`` does, as far as the readers of its repository can see its issues."""
+    work = build_work_for_readers(state, item.repo)
+    if item not in state.items:  # The comment has overtaken the webhook of its issue.
+        return StartListed(item, (item,))
+    if refusal := _find_refusal(item, work):
+        return StartListed(item, refusal=refusal)
+    if is_plan(item, work):
+        return StartListed(item, tuple(list_issues_to_request(item, work)), run_options=read_run_options(item, state))
+    return StartListed(item, (item,), despite_base=is_base_failing(item.repo, state))
+
+
+def _find_refusal(item: IssueId, work: WorkModel) -> SteeringRefused | None:
+    """Return why no runner would take ``item`` or its issues, or why none should yet."""
+    state = work.state
+    if stopped := item if has_own_stop(item, state) else find_stopped_plan(item, work):
+        return SteeringRefused(stopped, RefusalReason.STOPPED)
+    if is_plan(item, work) and list_issues_to_run(item, work):
+        return None
+    if any(list_open_drafts(item, state, DraftPurpose.SPLIT)):
+        return SteeringRefused(item, RefusalReason.PROPOSAL)
+    if is_plan(item, work):
+        return SteeringRefused(item, RefusalReason.UNSPLIT)
+    if is_manual_step(item, state):
+        return SteeringRefused(item, RefusalReason.MANUAL_STEP)
+    is_free = work.get_status(item) in (WorkStatus.READY, WorkStatus.BLOCKED)
+    return None if is_free else SteeringRefused(item, RefusalReason.TAKEN)
+
+
+async def _gather_starts(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """List what each ``/ecos run`` of a comment would start, with its writer's rights. Raises Outage."""
+    starts = []
+    for item in await list_targets_of_person(RunCommand, asked, asking):
+        start = list_start(item, asked.state)
+        if start.run_options:
+            writable = (await fetch_write_rights([*start.run_options.repos], asked, asking)).writable
+            start = replace(start, writable=writable)
+        asked.wanted.update(map(make_item_key, start.issues))
+        starts.append(start)
+    return tuple(starts), ()
+
+
+def _handle_run(command: RunCommand, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return CommandAnswer(item)
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.WRITE):
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "run", "write"))
+    if not is_open_issue_in_served_repo(item, situation.known):
+        return CommandAnswer(SteeringRefused(item, RefusalReason.NO_OPEN_ISSUE))
+    starts = situation.observed.details.get_all(StartListed)
+    start = next((start for start in starts if start.item == item), None)
+    if start is None:
+        return CommandAnswer(SteeringRefused(item, RefusalReason.NO_NEW_COMMENT))
+    person = Actor(speaker.provenance.by, speaker.provenance.login)
+    return decide_start(start, person, situation.known, together=command.together)
+
+
+def decide_start(start: StartListed, person: Actor, state: State, *, together: bool | None) -> CommandAnswer:
+    """Request all issues of ``start`` and record how a plan runs, or refuse and do neither."""
+    if start.refusal:
+        return CommandAnswer(start.refusal)
+    request = RunRequest(person, despite_base=start.despite_base)
+    earlier = RUN_REQUESTS.of(state)
+    # Where the operator has named a profile, that stays.
+    issues = [issue for issue in start.issues if not (issue in earlier and earlier[issue].profile)]
+    requests = tuple(RunRequested(issue, request) for issue in issues)
+    if start.run_options is None:
+        if together is not None:
+            return CommandAnswer(SteeringRefused(start.item, RefusalReason.NO_PLAN))
+        return CommandAnswer(None, requests)
+    if any(issue.repo not in start.writable for issue in issues):
+        return CommandAnswer(SteeringRefused(start.item, RefusalReason.NO_RIGHT))
+    choice = choose_run(start.item, start.run_options, state, together=together, by=person, writable=start.writable)
+    if isinstance(choice, SplitMistake):
+        return CommandAnswer(RunChoiceRefused(choice))
+    return CommandAnswer(None, (choice, *requests) if choice else requests)
+
+
+def _describe_subject(command: RunCommand) -> CommandSubject:
+    """Say that a late ``/ecos run`` does nothing if its item has changed, or a later one has chosen the opposite."""
+    return CommandSubject(
+        (command.target,),
+        (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED),
+        matter="" if command.together is None else "together",
+        undoes=command.together is False,
+    )
+
+
+COMMAND_HANDLER = CommandHandler(
+    RunCommand,
+    _handle_run,
+    elsewhere=lambda command, *place: find_other_repository(command.target, *place),
+    subject=_describe_subject,
+)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_starts)

@@ -1,0 +1,77 @@
+"""Renders the texts about agent runs: questions to people, the reply to ``/ecos stop``, and lines of `ecos why`."""
+
+from bot.basics.vocabulary import Language
+from bot.features.agents.runs import facts
+from bot.features.agents.runs.commands import RunStopped
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription
+from bot.state.feature_tables.attempts import InterventionReason
+from bot.text.templates import MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+
+
+def render_question(need: InterventionReason, name: str, language: Language) -> str:
+    """Render the question that asks a person how to go on with the issue ``name``, whose run has ``need``."""
+    return str(TEXTS[language].question(need=need.value, name=name)).strip()
+
+
+def render_script_question(need: InterventionReason, name: str, label: str | None, language: Language) -> str:
+    """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents."""
+    if need not in (InterventionReason.ATTEMPTS, InterventionReason.TURNS):
+        return render_question(need, name, language)
+    return str(TEXTS[language].script_question(need=need.value, name=name, label=label or "")).strip()
+
+
+def describe_awaited_push(language: Language) -> str:
+    """Say why an issue whose workflows are approved has no pull request yet."""
+    return str(TEXTS[language].awaits_push())
+
+
+def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
+    return TEXTS[audience.language].stopped(name=name)
+
+
+MESSAGE_RENDERER = MessageRenderer(RunStopped, _render_run_stopped)
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        facts.StartCalled, lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}"
+    ),
+    LogDescription(
+        facts.BeatCalled, lambda call, log: f"a runner of {call.profile} still works on {log.format_item(call.item)}"
+    ),
+    LogDescription(
+        facts.EndCalled, lambda call, log: f"the attempt of {call.profile} at {log.format_item(call.item)} is over"
+    ),
+    LogDescription(facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"),
+    LogDescription(
+        facts.AttemptBegun,
+        lambda fact, log: f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.format_item(fact.item)}",
+    ),
+    LogDescription(
+        facts.AttemptReported,
+        lambda fact, log: f"the agent at {log.format_item(fact.item)} ran for {fact.booking.time // 1000} s",
+    ),
+    LogDescription(
+        facts.AttemptEnded, lambda fact, log: f"the attempt at {log.format_item(fact.item)} ended: {fact.ending.value}"
+    ),
+    LogDescription(
+        facts.AttemptCharged,
+        lambda fact, log: f"the cost of an attempt at {log.format_item(fact.item)} came after its end",
+    ),
+    LogDescription(
+        facts.AttemptGivenBack,
+        lambda fact, log: (
+            f"an attempt at {log.format_item(fact.item)} does not count, since {fact.profile} fails on any task"
+        ),
+    ),
+    LogDescription(facts.BaseCalled, lambda call, _: f"a runner of {call.profile} tried a base branch again"),
+    LogDescription(
+        facts.BaseTried, lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}"
+    ),
+    LogDescription(
+        facts.RunHeld, lambda fact, log: f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}"
+    ),
+    LogDescription(facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"),
+)

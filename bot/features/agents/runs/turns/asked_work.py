@@ -1,0 +1,63 @@
+"""Finds the open work that agents were asked to do. Only that work has turns."""
+
+from collections.abc import Iterator, Sequence
+
+from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.turns.live_facts import Runner
+from bot.features.pulls.merging.dropped_work import list_pulls_with_dropped_work
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import MARKS
+from bot.state.feature_tables.joint_runs import JOINT_RUNS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.imports import is_filled_by_scan
+from bot.work.plan import compute_progress, find_remaining_items
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
+
+
+def find_asked_work(work: WorkModel, runners: Sequence[Runner]) -> set[IssueId]:
+    """Return the open issues and plans that were given to agents, and all open items that those wait for."""
+    state = work.state
+    if is_filled_by_scan(state):
+        return set()
+    given = {issue for issue in _list_given_issues(work) if work.sees(issue.repo)}
+    plans = {
+        plan
+        for plan in _list_given_plans(given, work, runners)
+        if work.sees(plan.repo) and is_open_issue_in_served_repo(plan, state)
+    }
+    asked = {issue for issue in given if is_open_issue_in_served_repo(issue, state)}
+    for plan in plans:
+        asked |= {plan, *find_remaining_items(plan, work)}
+    asked |= {pull for pull in list_pulls_with_dropped_work(state) if work.sees(pull.repo)}
+    unvisited = [*asked]
+    while unvisited:
+        awaited = {*work.list_awaited_items(unvisited.pop())} - asked
+        asked |= awaited
+        unvisited += awaited
+    return {item for item in asked if item in state.items}
+
+
+def _list_given_issues(work: WorkModel) -> Iterator[IssueId]:
+    """Yield the issues, open or not, that have the label for agents, a request to run, or an attempt."""
+    state = work.state
+    yield from RUN_REQUESTS.of(state)
+    yield from (issue for issue, run in AGENT_RUNS.of(state).items() if run.attempts)
+    if state.policy.agent_rules.runner_label:
+        yield from (issue for issue in MARKS.of(state) if not lacks_required_label(issue, state))
+
+
+def _list_given_plans(given_issues: set[IssueId], work: WorkModel, runners: Sequence[Runner]) -> Iterator[IssueId]:
+    """Yield the plans that run together, that a runner works on, or of which agents got at least half."""
+    state = work.state
+    yield from (plan for plan, run in JOINT_RUNS.of(state).items() if not run.is_ended)
+    for runner in runners:
+        if named_item := runner.plan or runner.issue:
+            yield named_item
+        elif runner.is_described and not (runner.is_script or state.policy.agent_rules.runner_label):
+            yield from (master for master in work.masters if runner.works_in(master.repo))
+    parents = {parent for issue in given_issues for parent in work.find_containing_items(issue)}
+    for plan in filter(work.is_open, parents):
+        items = compute_progress(plan, work).items
+        is_plan = plan in work.masters or work.find_open_child_work_items(plan)
+        if is_plan and 2 * len(items & given_issues) >= len(items):
+            yield plan

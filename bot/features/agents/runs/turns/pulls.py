@@ -1,0 +1,84 @@
+"""Says whose turn it is at an open pull request."""
+
+from bot.basics.vocabulary import Duration, Instant, IssueId
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.pulls.merging.dropped_work import list_dropped_issues
+from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
+    CheckFailureCause,
+    blame_failure,
+    judge_stored_checks,
+    list_failed_head_runs,
+    make_repository_item_id,
+    select_recent_runs,
+)
+from bot.state.feature_tables.job_waits import find_untaken_job
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pull_tests import find_pin_obstacle
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+    is_repair_given_up,
+    list_open_repair_requests,
+    list_repair_causes,
+)
+from bot.state.model import State
+from bot.work.reasons import WorkStatus
+from bot.work.status import WorkModel
+
+MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
+"""A check that has not ended this long after a commit is assumed not to run for it."""
+
+
+def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
+    """Return the cause of the turn at the open ``pull``. It is ``BLOCKED`` if the turn is at its issue, for a repair.
+
+    A draft waits for a review if an agent or a bot made it, since agents hand in their work as drafts.
+    """
+    state = work.state
+    snapshot = state.items[pull]
+    if is_agent_pull(pull, state) and list_dropped_issues(pull, state):
+        return TurnCause.DROPPED_WORK
+    if merge := find_merge_request(pull, state):
+        _, pinned = merge
+        if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
+            return TurnCause.PIN
+        if pinned.has_stopped:
+            return TurnCause.MERGE_STOPPED
+        return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
+    if is_agent_pull(pull, state):
+        if is_repair_given_up(pull, state):
+            return TurnCause.UNREPAIRED
+        if list_repair_causes(pull, state):
+            has_issue = find_issue_for_repair(pull, state) is not None
+            return TurnCause.BLOCKED if has_issue else TurnCause.UNFINISHED_PULL
+        if _is_waiting_for_ci(pull, state):
+            return TurnCause.CI
+    elif snapshot.draft and not snapshot.author.bot:
+        return TurnCause.UNFINISHED_PULL
+    has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
+    if has_change_request or work.get_status(pull) is WorkStatus.ON_HOLD:
+        return TurnCause.UNFINISHED_PULL
+    is_pending = is_agent_pull(pull, state) and _may_checks_be_running(pull, state, work.now)
+    return TurnCause.CHECKS_PENDING if is_pending else TurnCause.REVIEW
+
+
+def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
+    """Return whether the recent head of ``pull`` lacks a check that its repository has had.
+
+    The state has only the checks that have ended. So each recent check counts here, even if not all pull requests
+    had it: it may be running.
+    """
+    if now - state.head_reported_at.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
+        return False
+    expected = select_recent_runs(CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ()))
+    return bool(judge_stored_checks(pull, state, expected).missing)
+
+
+def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
+    """Return whether a check of ``pull`` did not start, failed because of the base, or is to run again."""
+    if get_repair_state(pull, state).withheld_question:
+        return True
+    blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
+    return bool(blames - {CheckFailureCause.WORK, CheckFailureCause.DEPENDENCY_UNMERGED})

@@ -1,0 +1,94 @@
+"""Renders a turn as sentences that say what happens next, or what a person must do."""
+
+from dataclasses import replace
+from typing import TypedDict
+
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
+from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
+from bot.features.pulls.merging.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.pull_tests import is_run_with_token
+from bot.text.templates import Markdown, MessageTemplates
+from bot.work.stops import find_stopped_plan
+from bot.work.texts import render_reasons
+from bot.work.unlinking import list_unlink_commands
+
+TEXTS = MessageTemplates(__file__)
+_CAUSES_FOR_OPERATOR = (
+    TurnCause.STANDS_BACK,
+    TurnCause.NO_RUNNER,
+    TurnCause.NO_SCRIPT,
+    TurnCause.OTHER_PROFILE,
+    TurnCause.DISK,
+    TurnCause.PAUSED,
+    TurnCause.LASTING_FAULT,
+    TurnCause.OLD_RUNNER,
+    TurnCause.PASSED_OVER,
+    TurnCause.HIDDEN_RIGHTS,
+    *DAILY_LIMITS,
+)
+"""The causes that nothing on GitHub can remove."""
+
+
+def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
+    """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
+    work = audience.work
+    reasons = work.explain_status(turn.item).reasons
+    text = TEXTS[language].turn(
+        cause=turn.cause.value,
+        item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
+        name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
+        pull=audience.render_item_link(turn.pull) if turn.pull else "",
+        unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
+        profile=turn.profile,
+        has_token=is_run_with_token(turn.profile, audience.state),
+        job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
+        is_at_pull=turn.item == turn.pull,
+        label=audience.state.policy.agent_rules.runner_label or "",
+        reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+        in_thread=audience.where is not None,
+    )
+    return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
+
+
+def leave_to_operator(text: Markdown, audience: Audience, language: Language) -> Markdown:
+    """Return ``text``, whose remedy needs a terminal. The readers of a thread are told that this is not their step."""
+    return TEXTS[language].for_operator(text=text) if audience.where else text
+
+
+def _find_item_for_command(turn: Turn, audience: Audience) -> IssueId:
+    """Return the item that the remedy's command names: a plan, a dropped issue, or the turn's own."""
+    if turn.cause is TurnCause.STOPPED:
+        return find_stopped_plan(turn.item, audience.work) or turn.item
+    if turn.cause is TurnCause.WORKFLOWS:
+        return find_approval_subject(turn.item, audience.work)
+    if turn.cause is TurnCause.DROPPED_WORK and turn.pull:
+        dropped = list_dropped_issues(turn.pull, audience.state)
+        return next(filter(audience.can_see_item, dropped), turn.item)
+    return turn.item
+
+
+def render_turn_with_mover(turn: Turn, audience: Audience, language: Language) -> Markdown:
+    """Render ``turn`` after a few words that say whose it is."""
+    text = render_turn(turn, audience, language)
+    return TEXTS[language].with_mover(mover=turn.mover.value, text=text)
+
+
+class TurnDescription(TypedDict):
+    who: str
+    cause: str
+    words: str
+
+
+def describe_turn(item: IssueId, finder: TurnFinder, audience: Audience, language: Language) -> TurnDescription | None:
+    """Describe the turn at ``item`` for a place that shows its title and its status already.
+
+    The result is None if agents were not asked to do the item, or it only waits for other work.
+    """
+    turn = finder.find_turn(item) if item in finder.asked_work else None
+    if turn is None or turn.cause is TurnCause.BLOCKED:
+        return None
+    words = render_turn_with_mover(turn, replace(audience, words=lambda _: None), language)
+    return TurnDescription(who=turn.mover.value, cause=turn.cause.value, words=str(words))

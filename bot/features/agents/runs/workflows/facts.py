@@ -1,0 +1,110 @@
+"""Records that changes of workflows wait, and that a person has approved them. Pure."""
+
+from collections.abc import Iterable, Iterator
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.agents.runs.facts import EndCalled
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.fact import TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
+from bot.state.feature_tables.claims import Claim
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, HeldWorkflows
+from bot.state.fold.facts import FactFold
+from bot.state.keys import make_item_key
+from bot.state.model import State
+
+
+@dataclass(frozen=True, slots=True)
+class ShownDiff:
+    """The version of an issue's change of workflows that a person was shown."""
+
+    issue: IssueId
+    digest: str
+
+
+@kind("workflow-approval-called")
+class WorkflowApprovalCalled(FeatureInbound):
+    """A person approves diffs of ``item`` in the terminal or on the dashboard, which has checked the rights."""
+
+    item: IssueId
+    by: Actor
+    shown: tuple[ShownDiff, ...]
+
+
+@kind("workflows-held")
+class WorkflowsHeld(Fact):
+    """A runner keeps the finished work on ``item``, since it changes a workflow or a local action."""
+
+    item: IssueId
+    held: HeldWorkflows
+
+
+@kind("workflows-approved")
+class WorkflowsApproved(Fact):
+    """The kept work on ``item`` may be pushed."""
+
+    item: IssueId
+    by: Actor
+
+
+def decide_hold(call: EndCalled, booking: AttemptBooking, claim: Claim, state: State) -> Iterator[Fact]:
+    """Yield the fact that records the diff with which an attempt has ended, if it has one."""
+    issue = state.items.get(booking.item)
+    attempt = find_attempt(AGENT_RUNS.of(state).get(booking.item), call.profile, call.token)
+    if call.workflow_diff and issue and attempt:
+        held = HeldWorkflows(
+            diff=call.workflow_diff,
+            runner=booking.runner,
+            issue_text=(issue.title, issue.body),
+            began=attempt.began,
+            repaired_pull=claim.pull if booking.turn else None,
+        )
+        yield WorkflowsHeld(issue.id, held)
+
+
+def approve_shown_diffs(shown: Iterable[ShownDiff], by: Actor, state: State) -> tuple[WorkflowsApproved, ...]:
+    """Approve those of the ``shown`` diffs that have not been replaced since."""
+    rows = HELD_WORKFLOWS.of(state)
+    unchanged = (diff for diff in shown if diff.issue in rows and rows[diff.issue].diff.digest == diff.digest)
+    return tuple(WorkflowsApproved(diff.issue, by) for diff in unchanged)
+
+
+def decide_approval_call(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, WorkflowApprovalCalled):
+        return EMPTY_DECISION
+    return Decision((*approve_shown_diffs(inbound.shown, inbound.by, situation.known), TerminalCommandAnswered(())))
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, WorkflowApprovalCalled):
+        yield from (make_item_key(diff.issue) for diff in inbound.shown)
+
+
+def _fold_held(branch: State, fact: WorkflowsHeld, index: Index, now: Instant) -> None:
+    HELD_WORKFLOWS.put(branch, fact.item, fact.held, index)
+
+
+def _fold_approved(branch: State, fact: WorkflowsApproved, index: Index, now: Instant) -> None:
+    if held := HELD_WORKFLOWS.of(branch).get(fact.item):
+        HELD_WORKFLOWS.put(branch, fact.item, replace(held, approved_at=now), index)
+
+
+NEEDS = DecisionNeeds(_list_read_keys)
+FOLDS = (FactFold(WorkflowsHeld, _fold_held), FactFold(WorkflowsApproved, _fold_approved))
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        WorkflowApprovalCalled,
+        lambda call, log: f"{call.by.login} asked to approve the workflows of {log.format_item(call.item)}",
+    ),
+    LogDescription(WorkflowsHeld, lambda fact, log: f"the workflows of {log.format_item(fact.item)} need an approval"),
+    LogDescription(
+        WorkflowsApproved, lambda fact, log: f"{fact.by.login} approved the workflows of {log.format_item(fact.item)}"
+    ),
+)

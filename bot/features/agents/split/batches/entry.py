@@ -1,0 +1,67 @@
+"""Makes the one entry of a split without planning: the plan's own words, for each chosen repository. Pure."""
+
+from bot.basics.vocabulary import RepoId
+from bot.crews.brief import Brief
+from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_TITLE_LENGTH, Passage, ProposedIssue
+from bot.features.agents.split.flaws import ProposalFlaw
+from bot.features.agents.split.names import may_file_for_plan
+from bot.features.agents.split.passages.whole_plan import read_whole_plan
+from bot.features.agents.split.repositories import list_chosen_repositories
+from bot.features.agents.split.text_check import TextChecker
+from bot.features.agents.split.verified import CheckedIssue
+from bot.orchestrator.say.audience import Audience
+from bot.text.bot_address import is_addressed_to_bot
+from bot.text.escape import format_code_block, format_inline_code
+from bot.text.hidden_text import strip_invisible_characters
+from bot.text.plain import to_plain_line
+from bot.work.endings import is_dropped
+
+_ROOM_FOR_FENCES = 20
+_FLAWS_OF_PROSE = {ProposalFlaw.MARKUP, ProposalFlaw.MENTION, ProposalFlaw.UNKNOWN_ITEM}
+"""The flaws that the same words do not have as code."""
+
+
+def build_entry(brief: Brief, audience: Audience) -> CheckedIssue | None:
+    """Return the entry, or None if no repository is left for it. Its texts are not verified."""
+    repos = _list_repos_without_work(brief, audience)
+    if not repos:
+        return None
+    checker = TextChecker(brief, audience, lambda _text, _repo: False, by_model=False)
+    readers = [
+        Audience(audience.state, audience.words, "", audience.state.repositories[repo].snapshot) for repo in repos
+    ]
+
+    def needs_quoting(words: str) -> bool:
+        return not _FLAWS_OF_PROSE.isdisjoint(checker.find_flaws(words, *readers))
+
+    lines = read_whole_plan(brief.target, audience).lines
+    body = "\n".join(line for line in lines if not is_addressed_to_bot(line, "ecos"))
+    body = strip_invisible_characters(body).strip()
+    room = MAX_PROPOSED_BODY_LENGTH - _ROOM_FOR_FENCES
+    if len(body) > room:  # Its passage has the rest.
+        body = f"{body[:room]}…"
+    title = to_plain_line(audience.get_title_text(brief.target) or body, MAX_PROPOSED_TITLE_LENGTH - _ROOM_FOR_FENCES)
+    issue = ProposedIssue(
+        key="N1",
+        repository=", ".join(str(audience.render_repo_name(repo)) for repo in repos),
+        title=format_inline_code(title) if needs_quoting(title) else title,
+        body=format_code_block(body) if needs_quoting(body) else body,
+        skills=(),
+        needs=(),
+        quote="",
+        lines=tuple(line.id for line in brief.theory),
+        passages=(Passage(1, len(lines)),),
+    )
+    return CheckedIssue(issue, repos[0], after=(), waits_for=(), further_repos=tuple(repos[1:]))
+
+
+def _list_repos_without_work(brief: Brief, audience: Audience) -> list[RepoId]:
+    """List the chosen repositories, or else the plan's own, in which the plan has no issue yet."""
+    state = audience.state
+    plan = brief.target
+    covered = {part.repo for part in audience.work.find_parts(plan) if not is_dropped(part, state)}
+    return [
+        repo
+        for repo in list_chosen_repositories(brief, audience) or [plan.repo]
+        if repo not in covered and may_file_for_plan(repo, plan.repo, state, is_chosen=True)
+    ]

@@ -1,0 +1,204 @@
+"""Has an agent make the proposal of one split, and sends an invalid answer back once."""
+
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from bot.basics.errors import Outage
+from bot.basics.vocabulary import DraftId, RepoId, Visibility
+from bot.crews.brief import Brief
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal
+from bot.crews.split.planner_task import number_lines, parse_planner_answer
+from bot.crews.split.step_order import SplitRole, dump_prompt_json
+from bot.crews.step_order import MAX_ERROR_LENGTH
+from bot.crews.strict_json import MalformedJson
+from bot.features.agents.split.by_agent import material, prompt
+from bot.features.agents.split.by_agent.planning_job import build_planning_job
+from bot.features.agents.split.by_agent.steps import CoveredRepos, PlanningSteps
+from bot.features.agents.split.lookups import SplitLookups
+from bot.features.agents.split.names import list_destination_repos, resolve_repository_field
+from bot.features.agents.split.open_lines import map_open_lines_to_starts
+from bot.features.agents.split.passages.whole_plan import read_whole_plan
+from bot.features.plans.drafts.table import DraftStage
+from bot.features.plans.drafts.writers.draft_writer import build_item_audience
+from bot.orchestrator.jobs.job import Readiness
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.record.readings import InputFile, ReadingJob, ReadingResult
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_show_code
+from bot.text.plain import to_plain_line
+from bot.work.wishes import map_commits_for_planner
+
+_CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
+_PromptRenderer = Callable[[Proposal | None, str, CoveredRepos], str]
+"""Renders the prompt with the last proposal and its correction."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AgentPlanning:
+    """One split that the agent of ``profile`` plans."""
+
+    draft: DraftId
+    profile: str
+    brief: Brief
+    lookups: SplitLookups
+    context: WorkerContext
+    log_step: Callable[[str, str], Awaitable[None]]
+    """Logs a step of the draft, by its name and its text. Raises NoDraft if the brief may not be shown any more."""
+
+    @property
+    def _audience(self) -> Audience:
+        return build_item_audience(self.brief.target, self.context)
+
+    async def make_proposal(self, *, is_from_terminal: bool) -> Finished:
+        """Return the agent's proposal, which is not verified yet, or why there is none."""
+        wanted = material.list_wanted_repositories(self.brief, self._audience)
+        repos_at_work = [issue.id.repo for issue in self.brief.issues_at_work]
+        repos = self.lookups.code_tools.admit_checkouts([*wanted, *repos_at_work])
+        reading = await self._build_reading(repos)
+        open_lines = await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience))
+        surroundings = await self.lookups.describe_surroundings(self.brief, repos)
+
+        def render_prompt(last: Proposal | None, correction: str, covered: CoveredRepos) -> str:
+            brief = replace(self.brief, work=tuple(work for work in self.brief.work if work.item.repo in covered))
+            data = {"open_lines": open_lines, "checkouts": self._describe_checkouts(reading, covered)}
+            return prompt.render_agent_prompt(brief, data | surroundings.describe(covered), last, correction)
+
+        await self.log_step(DraftStage.AGENT_WAITING, self.profile)
+        on_taken = partial(self.log_step, DraftStage.AGENT_READING, self.profile)
+        job = replace(
+            build_planning_job(self.profile),
+            subject=self.draft,
+            item=self.brief.target,
+            repos=frozenset([self.brief.target.repo, *repos, *repos_at_work]),
+            readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
+        )
+        steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken)
+        with steps.post():
+            proposal, result = await self._ask_and_correct(steps, render_prompt)
+        self.lookups.code_tools.unavailable_repos.update(repo for repo in repos if repo in result.missing_checkouts)
+        trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
+        if not all(map(self._may_readers_see, repos)):
+            return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
+        if proposal is None:
+            return Finished((), DraftAuthorKind.TEMPLATE, trouble, result.fault, agent=self.profile)
+        await self.log_step(SplitRole.PLANNER, dump_prompt_json(proposal))
+        return Finished((), DraftAuthorKind.CREW, trouble, proposal=proposal, agent=self.profile)
+
+    def _may_readers_see(self, repo: RepoId) -> bool:
+        return may_show_code(self.context.state, repo, self.brief.target.repo)
+
+    async def _build_reading(self, repos: Sequence[RepoId]) -> ReadingJob:
+        state = self.context.state
+        plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
+        commits = map_commits_for_planner(self.brief.target, state)
+        checkouts = tuple(
+            replace(checkout, commit=commits.get(RepoId(checkout.id), ""))
+            for checkout in material.name_checkouts(repos, state)
+        )
+        return ReadingJob(
+            name=self.draft,
+            profile=self.profile,
+            item=str(get_issue_ref(state, self.brief.target)),
+            checkouts=checkouts,
+            files=(plan_file, *await self._fetch_neighbours()),
+            shareable_repositories=(),
+        )
+
+    def _limit_reading(self, reading: ReadingJob, covered: CoveredRepos) -> ReadingJob:
+        repositories = self.context.state.repositories
+        shareable = filter(self._may_readers_see, sorted(covered))
+        names = tuple(str(repositories[repo].snapshot.name) for repo in shareable)
+        return replace(reading, shareable_repositories=names)
+
+    async def _fetch_neighbours(self) -> list[InputFile]:
+        source = material.find_source_file(self.brief.target, self._audience)
+        if source is None or not self._may_readers_see(source.repo):
+            return []
+        try:
+            files = await material.fetch_neighbours(source, self.brief.text, self.context)
+        except Outage:
+            self.lookups.code_tools.unavailable_repos.add(source.repo)
+            return []
+        self.lookups.code_tools.seen_texts[source.repo] += (file.text for file in files)
+        return files
+
+    def _describe_checkouts(self, job: ReadingJob, covered: CoveredRepos) -> list[Mapping[str, object]]:
+        return [
+            {
+                "repository": self._audience.render_repo_name(RepoId(checkout.id)),
+                "folder": checkout.folder,
+                **self.lookups.code_tools.build_privacy_warning(RepoId(checkout.id), covered),
+            }
+            for checkout in job.checkouts
+        ]
+
+    async def _ask_and_correct(
+        self, steps: PlanningSteps, render_prompt: _PromptRenderer
+    ) -> tuple[Proposal | None, ReadingResult]:
+        """Return the agent's last readable proposal, if there is one, and the result of its last run."""
+        earlier = self.brief.wish.earlier if self.brief.wish else None
+        first, result = await self._ask(steps, render_prompt, earlier, "")
+        if result.fault in _CORRECTABLE_FAULTS:
+            correction = prompt.render_repair_request(result.answer, result.detail)
+        elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief, steps.covered_repos)):
+            correction = prompt.render_revision_request(problems)
+        else:
+            return first, result
+        await self.log_step(DraftStage.AGENT_CORRECTING, self.profile)
+        second, result = await self._ask(steps, render_prompt, first or earlier, correction)
+        return second or first, result
+
+    async def _ask(
+        self, steps: PlanningSteps, render_prompt: _PromptRenderer, last: Proposal | None, correction: str
+    ) -> tuple[Proposal | None, ReadingResult]:
+        """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
+        result = await steps.ask_agent(partial(render_prompt, last, correction))
+        if result.fault:
+            return None, result
+        try:
+            proposal = await self.context.run_in_thread(partial(parse_planner_answer, result.answer, last))
+        except MalformedJson as error:
+            return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
+        if self._may_reach_other_readers(proposal):
+            texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal, steps.covered_repos))
+            search = await steps.find_quotes(tuple(sorted(texts)))
+            if search.fault:
+                return None, search
+            self.lookups.code_tools.record_quotes(search.quotes)
+        return replace(proposal, lines_read=None), result
+
+    def _may_reach_other_readers(self, proposal: Proposal) -> bool:
+        """Return whether ``proposal`` may be shown to people who cannot see all that the agent could read."""
+        audience = self._audience
+        state = audience.state
+        plan = self.brief.target
+        named = {repo for issue in proposal.issues for repo in resolve_repository_field(issue.repository, audience)}
+        targets = [repo for repo in list_destination_repos(plan, audience, named) if repo in named]
+        return any(
+            state.repositories[target].snapshot.visibility is Visibility.PUBLIC
+            or not may_show_code(state, source, target)
+            for target in (plan.repo, *targets)
+            # Local files may come from a repository that is not checked out.
+            for source in filter(self._may_readers_see, state.repositories)
+        )
+
+
+def _number_open_lines(brief: Brief, audience: Audience) -> dict[str, str]:
+    """Return the words of each open line after its number in the plan's text, since words can repeat."""
+    whole = read_whole_plan(brief.target, audience)
+    starts = map_open_lines_to_starts(brief, audience)
+    prefixes = {line: f"{whole.find_line_at(start)}| " for line, start in starts.items()}
+    return {line.id: prefixes.get(line.id, "") + line.words for line in brief.theory}
+
+
+def _list_texts(proposal: Proposal) -> set[str]:
+    return {
+        *(text for issue in proposal.issues for text in (issue.title, issue.body, *issue.skills)),
+        *(entry.why for entry in proposal.left_out),
+        *(dependency.why for dependency in proposal.dependencies),
+        *filter(None, [proposal.reply]),
+    }

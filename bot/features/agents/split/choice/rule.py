@@ -1,0 +1,235 @@
+"""Decides which repositories are meant. Pure."""
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from difflib import get_close_matches
+
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import dataclass, field
+from bot.basics.vocabulary import RepoId, Visibility
+from bot.features.agents.split.choice.prose import read_prose_selectors
+from bot.features.agents.split.choice.selectors import (
+    ALL,
+    LeftOutReason,
+    LeftOutRepositories,
+    Selector,
+    SelectorKind,
+    asks_for_users,
+    has_only_names,
+    parse_selectors,
+)
+from bot.features.agents.split.names import can_file_issues
+from bot.record.draft import MAX_CHOSEN_REPOSITORIES
+from bot.record.policy import is_repository_excluded_by_name, matches_pattern
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.feature_tables.uses import find_users, list_unread_repositories
+from bot.state.model import State
+from bot.text.plain import to_plain_line
+
+_MAX_SHOWN_CHARS = 140
+_MIN_SIMILARITY_OF_TYPO = 0.8
+
+
+@dataclass(frozen=True, slots=True)
+class ChoiceScope:
+    """The repositories that exist for a person, or for the readers of a thread. No answer depends on the others."""
+
+    state: State
+    visible: Collection[RepoId]
+    resolve: Callable[[str], RepoId | None]
+    own: RepoId | None = None
+    """The repository of the thread, or of the terminal's folder."""
+    is_operator: bool = False
+    """Whether even private repositories that ecos does not serve may be named."""
+
+    def get_name(self, repo: RepoId | None) -> str | None:
+        return None if repo is None else str(self.state.repositories[repo].snapshot.name)
+
+
+@dataclass(frozen=True, slots=True)
+class ListedRepository:
+    """A repository with what only GitHub's list says of it."""
+
+    snapshot: RepositorySnapshot
+    is_fork: bool = False
+    has_issues: bool = True
+    topics: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ChoiceFacts:
+    """What a choice needs besides the state, unless it has only names."""
+
+    listed: Mapping[RepoId, ListedRepository] = field(default_factory=dict)
+    failing: Collection[RepoId] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class RepositoryChoice:
+    repos: tuple[RepoId, ...] = ()
+    left_out: tuple[LeftOutRepositories, ...] = ()
+    without_users: tuple[RepoId, ...] = ()
+    """The libraries whose users were asked for, and of which none is known."""
+    unmatched_exceptions: tuple[str, ...] = ()
+    """The words after a sentence's "except" that are no repository. They may be mistyped, or mean a folder."""
+    considered: frozenset[RepoId] = frozenset()
+    """All that a selector has matched, whether they were chosen, excepted or left out."""
+    is_expanded: bool = False
+    """Whether more than names was asked for, so that the person needs to see the list."""
+
+
+class ChoiceRefused(UserMistake):
+    """Raised for a choice that cannot be followed. ``subject`` is the word or the number at fault."""
+
+    def __init__(self, explanation: str, subject: str) -> None:
+        super().__init__(explanation)
+        self.subject = subject
+
+
+class UnknownName(ChoiceRefused):
+    """Raised for a name that means no repository in which ecos can file issues, or several."""
+
+
+class NoMatch(ChoiceRefused):
+    """Raised when a pattern or a topic matches nothing, or nothing is left of a choice."""
+
+
+class TooManyMatches(ChoiceRefused):
+    """Raised when more repositories are chosen than a plan can have."""
+
+
+def read_selectors(given: Sequence[str], text: str, scope: ChoiceScope) -> list[Selector]:
+    """Return what the values of ``--repository`` ask for, or else what ``text`` does."""
+    return parse_selectors(given) or read_prose_selectors(
+        text, lambda word: scope.get_name(scope.resolve(word)), scope.get_name(scope.own)
+    )
+
+
+def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts: ChoiceFacts) -> RepositoryChoice:
+    """Return the repositories that ``selectors`` mean, in their order. Raises ChoiceRefused."""
+    matcher = _Matcher(scope, facts)
+    matches = {selector: matcher.match(selector) for selector in selectors}
+    wanted = {selector: repos for selector, repos in matches.items() if not selector.is_exception}
+    excepted = {repo for selector, repos in matches.items() if selector.is_exception for repo in repos}
+    by_name = (SelectorKind.NAME, SelectorKind.USERS)
+    named = {repo for selector, repos in wanted.items() if selector.kind in by_name for repo in repos[:1]}
+    reasons = {
+        repo: matcher.find_reason_to_leave_out(repo, is_named=repo in named)
+        for repos in wanted.values()
+        for repo in repos
+        if repo not in excepted
+    }
+    if asks_for_users(wanted):
+        unread = {*list_unread_repositories(scope.state)}.difference(reasons, excepted)
+        reasons |= {repo: LeftOutReason.UNREAD for repo in matcher.candidates if repo in unread}
+    chosen = tuple(repo for repo, reason in reasons.items() if reason is None)
+    left_out = tuple(
+        LeftOutRepositories(reason, names)
+        for reason in LeftOutReason
+        if (names := tuple(str(matcher.candidates[repo].snapshot.name) for repo in reasons if reasons[repo] is reason))
+    )
+    if not chosen and not all(selector.is_from_prose for selector in selectors):
+        words = to_plain_line(", ".join(map(str, wanted or matches)), _MAX_SHOWN_CHARS)
+        details = "".join(f" ({group.reason}: {group.shown_names})" for group in left_out)
+        raise NoMatch(f'of "{words}", no repository is left that can get an issue{details}', words)
+    if len(chosen) > MAX_CHOSEN_REPOSITORIES:
+        problem = f"{len(chosen)} repositories are meant, and a plan can have {MAX_CHOSEN_REPOSITORIES}"
+        raise TooManyMatches(f"{problem}. Divide them by patterns or topics", str(len(chosen)))
+    libraries_with_users = (repos for selector, repos in wanted.items() if selector.kind is SelectorKind.USERS)
+    return RepositoryChoice(
+        repos=chosen,
+        left_out=left_out,
+        without_users=tuple(repos[0] for repos in libraries_with_users if len(repos) == 1),
+        unmatched_exceptions=tuple(
+            selector.value for selector, repos in matches.items() if selector.is_exception and not repos
+        ),
+        considered=frozenset((*reasons, *excepted)),
+        is_expanded=not has_only_names(selectors),
+    )
+
+
+class _Matcher:
+    """Matches selectors against the repositories of one scope."""
+
+    def __init__(self, scope: ChoiceScope, facts: ChoiceFacts) -> None:
+        self._scope = scope
+        self._failing = facts.failing
+        stored = scope.state.repositories
+        self._served = {repo for repo in scope.visible if stored[repo].installation is not None}
+        rows = [facts.listed.get(repo) or ListedRepository(stored[repo].snapshot) for repo in self._served]
+        rows += filter(self._is_unserved_but_expected, facts.listed.values())
+        rows.sort(key=lambda row: (row.snapshot.id != scope.own, str(row.snapshot.name).casefold()))
+        self.candidates = {row.snapshot.id: row for row in rows}
+
+    def _is_unserved_but_expected(self, row: ListedRepository) -> bool:
+        """Tell whether ``row`` is a fork or an archive that may be named. The usual policy serves neither."""
+        repo = row.snapshot.id
+        return (
+            repo not in self._served
+            and (repo in self._scope.visible or repo not in self._scope.state.repositories)
+            and (row.is_fork or row.snapshot.archived)
+            and (self._scope.is_operator or row.snapshot.visibility is Visibility.PUBLIC)
+            and not is_repository_excluded_by_name(self._scope.state.policy.selection, row.snapshot.name)
+        )
+
+    def match(self, selector: Selector) -> list[RepoId]:
+        """List what ``selector`` matches, a library before its users. Raises ChoiceRefused."""
+        if selector.kind is SelectorKind.NAME:
+            return self._match_name(selector)
+        if selector.kind is SelectorKind.USERS:
+            library = self._match_name(selector)
+            return library + find_users(self._scope.state, library, among=self._served)
+        repos = [repo for repo, row in self.candidates.items() if _does_match(selector, row)]
+        if not (repos or selector.is_from_prose):
+            word = "all" if selector == ALL else to_plain_line(str(selector), _MAX_SHOWN_CHARS)
+            raise NoMatch(f'"{word}" matches no repository that ecos serves', word)
+        return repos
+
+    def _match_name(self, selector: Selector) -> list[RepoId]:
+        repo = self._scope.resolve(selector.value)
+        needs_issues = selector.kind is SelectorKind.NAME and not (selector.is_exception or selector.is_from_prose)
+        if repo is not None and repo in self.candidates and (self._is_usable(repo) or not needs_issues):
+            return [repo]
+        namesakes = [other for other, row in self.candidates.items() if _does_match(selector, row)]
+        if namesakes and selector.is_exception:
+            return namesakes
+        word = to_plain_line(selector.value, _MAX_SHOWN_CHARS)
+        usable = (row.snapshot.name for other, row in self.candidates.items() if self._is_usable(other))
+        names = [form.casefold() for name in usable for form in (str(name), name.name)]
+        if selector.is_from_prose and (repo or not _is_mistyped(word, names)):
+            return []
+        is_ambiguous = word.casefold() in names
+        advice = "Write OWNER/NAME as on GitHub"
+        if not is_ambiguous and (similar := get_close_matches(word.casefold(), names, 1)):
+            advice = f'The nearest name is "{similar[0]}"'
+        problem = "several repositories" if is_ambiguous else "no repository"
+        raise UnknownName(f'ecos knows {problem} "{word}" in which it can file issues. {advice}', word)
+
+    def _is_usable(self, repo: RepoId) -> bool:
+        return repo in self._served and can_file_issues(repo, self._scope.state)
+
+    def find_reason_to_leave_out(self, repo: RepoId, *, is_named: bool) -> LeftOutReason | None:
+        row = self.candidates[repo]
+        if is_named and self._is_usable(repo):
+            return None
+        if row.snapshot.archived:
+            return LeftOutReason.ARCHIVED
+        if row.is_fork:
+            return LeftOutReason.FORK
+        if not row.has_issues:
+            return LeftOutReason.NO_ISSUES
+        return LeftOutReason.FAILING if repo in self._failing or not self._is_usable(repo) else None
+
+
+def _is_mistyped(word: str, names: Sequence[str]) -> bool:
+    """Tell whether ``word`` is nearly one of ``names``. Two swapped letters make a short name look unlike itself."""
+    swapped = {f"{word[:at]}{word[at + 1]}{word[at]}{word[at + 2 :]}" for at in range(len(word) - 1)}
+    return bool(swapped.intersection(names) or get_close_matches(word, names, 1, _MIN_SIMILARITY_OF_TYPO))
+
+
+def _does_match(selector: Selector, row: ListedRepository) -> bool:
+    value = selector.value.casefold()
+    if selector.kind is SelectorKind.TOPIC:
+        return value in row.topics
+    if selector.kind is SelectorKind.VISIBILITY:
+        return (row.snapshot.visibility is Visibility.PUBLIC) == (value == "public")
+    return matches_pattern(value, row.snapshot.name)

@@ -1,0 +1,109 @@
+"""Presents the text of a split's proposal as named fields, and writes changed fields back into it. Pure.
+
+A field's name is a key and what it holds, such as ``N2.title``. The graph follows, and all else stays as it is.
+"""
+
+from collections import defaultdict
+from collections.abc import Mapping
+
+from bot.basics.vocabulary import Language
+from bot.features.agents.split import comment
+from bot.features.agents.split.names import abridge_repositories
+from bot.orchestrator.say import mermaid
+from bot.text.markdown.blocks import normalize_newlines
+from bot.work.graph import find_reachable
+
+ProposalFields = Mapping[str, str]
+YES = "yes"
+NO = "no"
+
+
+def list_editable_issues(proposal: comment.Read) -> list[comment.WrittenIssue]:
+    """List the issues that have both a checklist line and a block, ticked or not."""
+    return [*proposal.issues, *(issue for issue in proposal.unticked_issues if issue.title)]
+
+
+def read_fields(text: str) -> ProposalFields:
+    """Return the fields of all issues and dependencies of a proposal."""
+    proposal = comment.parse_proposal(text)
+    fields = {f"{row.key}.ticked": YES if row.ticked else NO for row in comment.parse_dependencies(text)}
+    for issue in list_editable_issues(proposal):
+        fields |= {
+            f"{issue.key}.ticked": NO if issue.key in proposal.unticked else YES,
+            f"{issue.key}.title": issue.title,
+            f"{issue.key}.repository": issue.repository,
+            f"{issue.key}.script": issue.script,
+            f"{issue.key}.needs": ", ".join(issue.needs),
+            f"{issue.key}.manual": YES if issue.is_manual else NO,
+            f"{issue.key}.passages": ", ".join(map(str, issue.passages)),
+            f"{issue.key}.body": issue.body,
+        }
+    return fields
+
+
+def find_changed_fields(shown: ProposalFields, form: Mapping[str, str]) -> ProposalFields:
+    """Return the fields to which ``form`` gives another value than ``shown``.
+
+    A form omits empty fields and unticked boxes. An issue of which it has no field at all is unchanged.
+    """
+    sent_keys = {name.partition(".")[0] for name in form}
+    changes = {}
+    for name, shown_value in shown.items():
+        key, _, field = name.partition(".")
+        value = _normalize_value(field, form.get(name, ""))
+        if key in sent_keys and value != _normalize_value(field, shown_value):
+            changes[name] = value
+    return changes
+
+
+def _normalize_value(field: str, value: str) -> str:
+    """Return a typed value as a proposal can hold it. Only a body has several lines."""
+    match field:
+        case "body":
+            return normalize_newlines(value).strip()
+        case "ticked" | "manual":
+            return YES if value == YES else NO
+        case "needs":
+            return ", ".join(value.replace(",", " ").split())
+        case _:
+            return " ".join(value.split())
+
+
+def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
+    """Return the proposal ``text`` with the new values of ``changes``."""
+    old_fields = read_fields(text)
+    old_graph = _render_graph(text)
+    for name, value in changes.items():
+        key, _, field = name.partition(".")
+        match field:
+            case "ticked":
+                text = comment.set_tick(text, key, ticked=value == YES)
+            case "title":
+                text = comment.set_title(text, key, value)
+            case _:
+                text = comment.set_block_field(text, key, field, value, language)
+    # A mark in a title says who does the issue, unless its block does.
+    wanted = {**old_fields, **changes}
+    for name, value in read_fields(text).items():
+        key, _, field = name.partition(".")
+        if field == "manual" and value != wanted[name]:
+            text = comment.set_block_field(text, key, field, wanted[name], language)
+    graph = _render_graph(text)
+    return text if graph == old_graph else comment.set_graph(text, graph)
+
+
+def _render_graph(text: str) -> str:
+    """Render the graph of the issues that the proposal ``text`` would file, or nothing if it cannot show them all."""
+    proposal = comment.parse_proposal(text)
+    unticked_needs = proposal.unticked_needs
+    labels = {
+        issue.key: f"{issue.key} {abridge_repositories(issue.repository)}: {issue.title}" for issue in proposal.issues
+    }
+    arrows = list[tuple[str, str]]()
+    for issue in proposal.issues:
+        needs_by_key = defaultdict(tuple, {**unticked_needs, issue.key: issue.needs})
+        for need in sorted({*find_reachable(issue.key, needs_by_key.__getitem__)} - proposal.unticked):
+            labels.setdefault(need, need)
+            arrows.append((need, issue.key))
+    fits = 0 < len(labels) <= mermaid.MAX_NODES and len(arrows) <= mermaid.MAX_EDGES
+    return mermaid.render_label_flowchart(labels, arrows) if fits else ""

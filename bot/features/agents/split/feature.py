@@ -1,0 +1,87 @@
+"""Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
+
+from bot.features.agents.claims.full_texts import FULL_TEXT_READERS
+from bot.features.agents.split import (
+    approval,
+    empty_plan,
+    facts,
+    handler,
+    line_tracking,
+    recognition,
+    rules,
+    runner,
+    texts,
+    writes,
+)
+from bot.features.agents.split.copying import complete_outline, complete_passages
+from bot.features.agents.split.lost_proposals import rules as lost_proposals
+from bot.features.agents.split.passages.tables import FILED_PASSAGES, STORED_FILES
+from bot.features.agents.split.wishes import rules as wish_rules
+from bot.features.agents.split.wishes import texts as wish_texts
+from bot.features.agents.split.wishes.watcher import WishWatcher
+from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
+from bot.orchestrator.feature import Extension, Feature
+from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.approvals import PLAN_APPROVERS
+from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.plans import FILED_LINES
+from bot.state.feature_tables.wishes import WISHES
+
+_PURPOSE = PurposeDefinition(
+    DraftPurpose.SPLIT,
+    is_stale=approval.is_split_stale,
+    undo_name="split",
+    effect=ApprovalEffect(approval.approve_split, approval.get_last_approved_split_draft),
+)
+
+SPLITTING = Feature(
+    command_handlers=(handler.COMMAND_HANDLER,),
+    folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
+    tables=(
+        facts.SPLITS,
+        facts.SPLIT_ISSUES,
+        PLAN_APPROVERS,
+        FILED_LINES,
+        FILED_PASSAGES,
+        STORED_FILES,
+        WISHES,
+        BATCH_ISSUES,
+    ),
+    message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS, lost_proposals.MESSAGE_RENDERER),
+    log_descriptions=(
+        *facts.LOG_DESCRIPTIONS,
+        rules.LOG_DESCRIPTION,
+        recognition.LOG_DESCRIPTION,
+        line_tracking.LOG_DESCRIPTION,
+        *writes.LOG_DESCRIPTIONS,
+        *wish_texts.LOG_DESCRIPTIONS,
+    ),
+    item_explainers=(texts.explain_splits,),
+    undo_handlers=(rules.REVERSAL,),
+    write_kinds=(*writes.WRITES, empty_plan.WRITE),
+    receipt_handlers=writes.RECEIPTS,
+    rules=(
+        rules.decide_split_advanced,
+        empty_plan.decide_closing,
+        line_tracking.decide_lines_moved,
+        recognition.link_found_part,
+        lost_proposals.decide_lost_proposal,
+        wish_rules.decide_submitted_wish,
+        wish_rules.decide_advanced_wish,
+    ),
+    decision_inputs=(
+        approval.NEEDS,
+        rules.NEEDS,
+        line_tracking.NEEDS,
+        recognition.NEEDS,
+        wish_rules.NEEDS,
+        lost_proposals.NEEDS,
+    ),
+    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder, WishWatcher),
+    final_rules=(rules.list_split_actions,),
+    extensions=(
+        Extension(PURPOSES, _PURPOSE),
+        Extension(FULL_TEXT_READERS, complete_passages),
+        Extension(FULL_TEXT_READERS, complete_outline),
+    ),
+)

@@ -1,0 +1,53 @@
+"""Handles the command `/ecos split`. Pure."""
+
+from bot.basics.vocabulary import ItemKind, ItemState
+from bot.commands.arguments import ArgumentSlot
+from bot.features.agents.split.texts import AgentNeedsTerminal, SplitNotBegun
+from bot.features.plans.drafts.commands import Docs, Split
+from bot.features.plans.drafts.handlers import handle_docs, locate_remark
+from bot.features.plans.drafts.needs import list_other_target_repos
+from bot.orchestrator.inputs.command_answer import (
+    OPERATOR,
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+    resolve_command_item,
+)
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.draft import DraftPurpose
+from bot.record.message import MistakeNoted
+from bot.record.observed import LateCommandSkipReason
+
+
+def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos split` by requesting a draft of a split. Only an open issue can be split."""
+    item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return CommandAnswer(item)
+    snapshot = situation.known.items[item]
+    if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
+        return CommandAnswer(SplitNotBegun())
+    if command.agent and speaker.provenance.by != OPERATOR:
+        return CommandAnswer(AgentNeedsTerminal())
+    wish = locate_remark(command.wish, speaker)
+    return handle_docs(
+        Docs(DraftPurpose.SPLIT, command.issue),
+        speaker,
+        situation,
+        wish=wish,
+        agent=command.agent,
+        repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
+        is_plan=command.is_plan,
+        script=command.script,
+    )
+
+
+def _describe_split_subject(command: Split) -> CommandSubject:
+    """Say that a `/ecos split` which is read late does not run if its issue was closed or edited since."""
+    return CommandSubject((command.issue,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.EDITED))
+
+
+COMMAND_HANDLER = CommandHandler(
+    Split, _handle_split, elsewhere=list_other_target_repos, in_order=True, subject=_describe_split_subject
+)

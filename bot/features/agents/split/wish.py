@@ -1,0 +1,124 @@
+"""Prepares a wish for the planner: a person's instruction on how to split a plan.
+
+If the wish revises an earlier proposal, the planner also gets that proposal with people's edits.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.basics.vocabulary import FactId
+from bot.crews import step_order, strict_json
+from bot.crews.brief import Brief
+from bot.crews.port import Step
+from bot.crews.proposal import Proposal, ProposedDependency, ProposedIssue, SplitInstructions, Verdict
+from bot.crews.split.step_order import find_last_proposal
+from bot.features.agents.split import comment
+from bot.features.agents.split.open_lines import map_open_lines_to_starts
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.plans.drafts.writers.draft_writer import NoDraft
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import CrewFault
+from bot.record.text import Span
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
+from bot.text.markdown.blocks import find_line_number
+from bot.text.plain import to_plain_line, truncate_line
+
+MAX_WISH_LENGTH = 6_000
+"""The maximum length of a wish, in code points. It has room for several questions with their answers."""
+
+
+def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructions | None:
+    """Return the instruction that a person gave for ``draft``, with the proposal that it revises, if any.
+
+    Return ``None`` if the draft has no wish. Raise ``NoDraft`` if the text of the wish or of the revised
+    proposal is gone.
+    """
+    words = draft.wish
+    if not words:
+        return None
+    if isinstance(words, Span):
+        words = (audience.words(words.text) or "")[words.start : words.end]
+    if not (words := prepare_wish_words(words, MAX_WISH_LENGTH)):
+        raise NoDraft(CrewFault.UNGROUNDED)
+    if draft.revises is None:
+        return SplitInstructions(words, None, ())
+    earlier = OPEN_DRAFTS.of(audience.state).get(draft.revises)
+    text = audience.words(earlier.body) if earlier and earlier.body else None
+    if earlier is None or text is None:
+        raise NoDraft(CrewFault.UNGROUNDED)
+    if not all(audience.can_name_repo(cited.item.repo) for cited in earlier.cites):
+        return SplitInstructions(words, None, ())
+    edited = comment.parse_proposal(text)
+    answer = _read_last_planner_answer(earlier, brief, audience)
+    quotes = {issue.key: issue.quote for issue in answer.issues}
+    line_ids = _map_line_numbers_to_ids(brief, audience)
+    unticked = [issue for issue in edited.unticked_issues if issue.title]
+    issues = tuple(
+        ProposedIssue(
+            key=issue.key,
+            repository=issue.repository,
+            title=issue.title,
+            body=issue.body,
+            skills=issue.skills,
+            needs=issue.needs,
+            quote=quotes.get(issue.key, issue.title),
+            lines=tuple(line_ids[number] for number in issue.lines if number in line_ids),
+            is_manual=issue.is_manual,
+            passages=issue.passages,
+        )
+        for issue in (*edited.issues, *unticked)
+    )
+    reasons = {dependency.item: dependency.why for dependency in answer.dependencies}
+    rows = (row.items for row in comment.parse_dependencies(text) if row.is_well_formed)
+    dependencies = tuple(ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows)
+    # What the planner left to a person is among the issues by now.
+    left_out = tuple(entry for entry in answer.left_out if entry.verdict is not Verdict.PERSON)
+    proposal = Proposal(issues, left_out, dependencies=dependencies)
+    return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
+
+
+def prepare_wish_words(words: str, limit: int) -> str:
+    """Return what a planner reads of a wish: one line, unless it has a block quote, which only a line's end closes."""
+    visible = strip_hidden_text(words)
+    marked = mark_block_quotes_as_untrusted(visible)
+    return to_plain_line(words, limit) if marked == visible else truncate_line(marked.strip(), limit)
+
+
+def get_unticked_titles(wish: SplitInstructions | None) -> Mapping[str, str]:
+    """Return the titles of the issues that people unticked in the proposal that ``wish`` revises, by issue key."""
+    if wish is None or wish.earlier is None:
+        return {}
+    return {issue.key: issue.title for issue in wish.earlier.issues if issue.key in wish.unticked}
+
+
+def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) -> Proposal:
+    """Return what the planner last proposed in the draft ``earlier``.
+
+    The lines that it left out get the ids that they have in the new ``brief``.
+    """
+    steps = [Step(name, audience.words(text) or "") for name, text in earlier.steps]
+    try:
+        old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
+    except strict_json.MalformedJson:
+        return Proposal((), ())
+    answer = find_last_proposal(step_order.select_resumable_steps(steps[1:], old_brief)) or Proposal((), ())
+    if old_brief.theory == brief.theory:
+        return answer
+    new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}
+    old_words: dict[str, str] = {line.id: line.words for line in old_brief.theory}
+    left_out = []
+    for entry in answer.left_out:
+        if entry.line not in old_words:
+            left_out.append(entry)
+        elif old_words[entry.line] in new_ids:
+            left_out.append(replace(entry, line=new_ids[old_words[entry.line]]))
+    return replace(answer, left_out=tuple(left_out))
+
+
+def _map_line_numbers_to_ids(brief: Brief, audience: Audience) -> dict[str, FactId]:
+    """Return the id of each open line of the plan, by its line number in the plan's description."""
+    entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
+    source = (audience.words(entries.text) if entries else None) or ""
+    starts = map_open_lines_to_starts(brief, audience)
+    return {str(find_line_number(source, start) + 1): line for line, start in starts.items()}

@@ -1,0 +1,139 @@
+"""Tells the planner where the plan of a wish stands, and checks its answer."""
+
+from dataclasses import replace
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, TextId
+from bot.crews.brief import Brief
+from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
+from bot.features.agents.repairs.wishes import list_earlier_wishes, read_planner_reply
+from bot.features.agents.split.flaws import ProposalFlaw
+from bot.features.agents.split.lookups import SplitLookups
+from bot.features.agents.split.names import resolve_item_name
+from bot.features.agents.split.text_check import TextChecker
+from bot.features.agents.split.verified import VerifiedProposal
+from bot.features.agents.split.wish import prepare_wish_words
+from bot.features.agents.split.wishes.inbounds import WishAdvanced
+from bot.features.agents.split.wishes.steps import address_wish, hand_over
+from bot.features.agents.split.wishes.watcher import fetch_permitted_repos
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.plans.drafts.writers.draft_writer import NoDraft
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import CrewFault
+from bot.record.text import read_span
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.deliveries import list_standing_deliveries
+from bot.state.feature_tables.wishes import Wish, WishStage
+from bot.state.visibility import may_show_code
+from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
+from bot.text.plain import truncate_line
+from bot.work.wishes import find_pull_for_wish, list_open_issues
+
+MAX_EARLIER_WISHES = 3
+MAX_CHARS_PER_TEXT = 1_500
+MAX_CHARS_OF_ISSUES = 30_000
+"""What the tasks and summaries of all issues may take of the planner's prompt."""
+
+
+@dataclass(frozen=True, slots=True)
+class WishAnswer:
+    """The checked answer of a planner to a wish."""
+
+    concerned: tuple[IssueId, ...]
+    reply: str
+    proposes_issues: bool
+    withdraws_proposal: bool
+
+
+async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, audience: Audience) -> Brief:
+    """Return ``brief`` with the plan's open issues in place of its open lines, which the wish is not about."""
+    assert brief.wish is not None
+    state = audience.state
+    issues = list_open_issues(brief.target, state)
+    if not issues:
+        raise NoDraft(CrewFault.UNGROUNDED)
+    room = min(MAX_CHARS_PER_TEXT, MAX_CHARS_OF_ISSUES // (2 * len(issues)))
+    rows = []
+    for issue in issues:
+        title, body = await lookups.attribute_title_and_body(issue)
+        pull = find_pull_for_wish(issue, state)
+        shows_code = may_show_code(state, issue.repo, brief.target.repo)
+        deliveries = list_standing_deliveries(issue, pull, state) if pull and shows_code and brief.reads_code else []
+        summaries = filter(None, (lookups.get_stored_text(delivery.summary) for delivery in deliveries))
+        unfinished = "begun" if issue in AGENT_RUNS.of(state) else "not begun"
+        row = IssueAtWork(
+            id=issue,
+            item=str(audience.render_short_name(issue)),
+            state="done, in an unmerged pull request" if pull else unfinished,
+            title=title.get_readable_text() or "",
+            task=truncate_line(body.get_readable_text() or "", room),
+            summary=truncate_line(strip_hidden_text("\n\n".join(summaries)), room),
+        )
+        rows.append(row)
+    earlier = tuple(
+        EarlierWish(
+            words=prepare_wish_words(read_span(other.words, audience.words), MAX_CHARS_PER_TEXT),
+            your_reply=read_planner_reply(other, brief.target.repo, state, audience.words),
+        )
+        for other in list_earlier_wishes(brief.target, wish, state)[-MAX_EARLIER_WISHES:]
+    )
+    instructions = replace(brief.wish, issues_at_work=tuple(rows), earlier_wishes=earlier)
+    if not brief.text.strip():
+        plan_title, _ = await lookups.attribute_title_and_body(brief.target)
+        brief = replace(brief, text=plan_title.get_readable_text() or "")
+    if instructions.earlier and any(issue.lines for issue in instructions.earlier.issues):
+        return replace(brief, wish=instructions)  # The open proposal must keep its lines.
+    return replace(brief, wish=instructions, theory=(), omitted=0)
+
+
+def check_answer(
+    proposal: Proposal, verified: VerifiedProposal, brief: Brief, lookups: SplitLookups, audience: Audience
+) -> WishAnswer:
+    """Return what ``proposal`` does about the wish. Raises NoDraft if that is nothing, or a part would get lost."""
+    assert brief.wish is not None
+    concerned = {resolve_item_name(name, audience) for name in proposal.concerned}
+    if not concerned <= {issue.id for issue in brief.wish.issues_at_work}:
+        raise NoDraft(CrewFault.UNKNOWN_ISSUE)
+    earlier_issues = brief.wish.earlier.issues if brief.wish.earlier else ()
+    has_new_issues = bool(proposal.issues) and proposal.issues != earlier_issues
+    if has_new_issues and not verified.issues:
+        raise NoDraft(CrewFault.UNFIT_ISSUES)
+    answer = WishAnswer(
+        concerned=tuple(sorted(filter(None, concerned))),
+        reply=_screen_reply(proposal.reply, brief, lookups, audience),
+        proposes_issues=has_new_issues,
+        withdraws_proposal=bool(earlier_issues) and not proposal.issues,
+    )
+    if not (answer.concerned or answer.reply or answer.proposes_issues or answer.withdraws_proposal):
+        raise NoDraft(CrewFault.EMPTY_ANSWER)
+    return answer
+
+
+async def build_answer_step(
+    draft: Draft, wish: Wish, answer: WishAnswer, reply: TextId | None, lookups: SplitLookups
+) -> WishAdvanced:
+    """Return the step that carries out ``answer``, within the rights of the person who made ``wish``."""
+    plan = draft.item
+    permitted = await fetch_permitted_repos(wish, answer.concerned, lookups)
+    state = lookups.state
+    changes_proposal = answer.proposes_issues or answer.withdraws_proposal
+    if changes_proposal and draft.revises and draft.revises not in OPEN_DRAFTS.of(state):
+        # The answer builds on a proposal that was approved or rejected meanwhile.
+        return WishAdvanced(plan, wish, replace(wish, stage=WishStage.WAITING))
+    shown_repos = {*lookups.code_tools.seen_texts, *(cited.item.repo for cited in draft.stands)}
+    shown_repos.update(repo for earlier in list_earlier_wishes(plan, wish, state) for repo in earlier.sources)
+    answered = replace(
+        address_wish(wish, answer.concerned, permitted, state),
+        stage=WishStage.PROPOSED if answer.proposes_issues else WishStage.ANSWERED,
+        reply=reply,
+        sources=tuple(repo for repo in sorted(shown_repos) if may_show_code(state, repo, plan.repo)),
+    )
+    return replace(hand_over(plan, wish, answered, state), withdraws_proposal=answer.withdraws_proposal)
+
+
+def _screen_reply(reply: str, brief: Brief, lookups: SplitLookups, audience: Audience) -> str:
+    """Return ``reply``, unless it tells what the plan's readers may not know. Markup is shown as text."""
+    reply = truncate_line(strip_invisible_characters(reply).strip(), MAX_REPLY_LENGTH)
+    quotes_private_code = lookups.code_tools.make_leak_check(brief, is_record_complete=True)
+    flaws = {*TextChecker(brief, audience, quotes_private_code, by_model=True).find_flaws(reply, audience)}
+    return "" if flaws & {ProposalFlaw.HIDDEN_NAME, ProposalFlaw.PRIVATE_CODE} else reply

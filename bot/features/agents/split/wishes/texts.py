@@ -1,0 +1,111 @@
+"""Words what became of a wish, for GitHub, the review and the log."""
+
+from collections.abc import Iterable
+from typing import ClassVar
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language, Visibility
+from bot.features.agents.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
+from bot.features.agents.split.wishes.inbounds import WishAdvanced, WishSubmitted
+from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.record.text import read_span
+from bot.state.feature_tables.wishes import Wish, WishNoted, list_wishes
+from bot.text.markdown.strip import strip_markdown
+from bot.text.plain import to_plain_line
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+MAX_QUOTED_CHARS = 200
+
+
+@kind("wish-reported")
+class WishReported(Message):
+    """The comment that says who gets a wish for the plan ``item``, and what the planner replied."""
+
+    waits: ClassVar[bool] = True
+
+    item: IssueId
+    wish: Wish
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WishRow:
+    """A wish as the review shows it."""
+
+    by: str
+    text: str
+    stage: str
+    outcome: str
+    """What became of it, in ecos's words."""
+    planner_reply: str
+    """A model's words."""
+
+
+def describe_wishes(plan: IssueId, audience: Audience, language: Language) -> list[WishRow]:
+    """List the wishes for ``plan`` whose words are not erased, oldest first."""
+    return [
+        WishRow(
+            by=wish.by.login,
+            text=words,
+            stage=wish.stage.value,
+            outcome=strip_markdown(_render_outcome(wish, audience, language)),
+            planner_reply=read_planner_reply(wish, plan.repo, audience.state, audience.words),
+        )
+        for wish in list_wishes(plan, audience.state)
+        if (words := read_span(wish.words, audience.words))
+    ]
+
+
+def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markdown:
+    def join_names(items: Iterable[IssueId]) -> Markdown:
+        return Markdown(", ").join(audience.render_item_link(item) for item in items if audience.can_see_item(item))
+
+    outcome = TEXTS[language].outcome(
+        stage="planning" if wish.is_with_planner else wish.stage.value,
+        why=wish.fault and DRAFT_TEXTS[language].why_failed(fault=wish.fault.value),
+        sent=join_names(item for item in wish.recipients if item not in (*wish.pending, *wish.missed)),
+        pending=join_names(wish.pending),
+        missed=join_names(wish.missed),
+    )
+    return Markdown(" ".join(outcome.split()))
+
+
+def _render_report(report: WishReported, audience: Audience) -> str:
+    wish = report.wish
+    # The wish may be from a terminal, or from a private thread.
+    is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+    return TEXTS[audience.language].report(
+        words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
+        outcome=_render_outcome(wish, audience, audience.language),
+        lines=read_planner_reply(wish, report.item.repo, audience.state, audience.words).splitlines(),
+    )
+
+
+def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
+    name = audience.render_short_name(accepted.item)
+    command = f"/ecos plan {name}" if audience.where else f'ecos plan "{name}"'
+    return TEXTS[audience.language].accepted(command=command)
+
+
+def _render_refusal(refusal: WishRefused, audience: Audience) -> str:
+    return TEXTS[audience.language].refused(lacks_words=refusal.lacks_words, count=MAX_WAITING_WISHES)
+
+
+def _describe_noted(fact: WishNoted, log: LogFormatter) -> str:
+    return f"a wish for {log.format_item(fact.item)}: {fact.wish.stage if fact.wish else 'forgotten'}"
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(WishAccepted, _render_acceptance),
+    MessageRenderer(WishRefused, _render_refusal),
+    MessageRenderer(WishReported, _render_report),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(WishSubmitted, lambda sent, log: f"{sent.by.login} sent a wish for {log.format_item(sent.item)}"),
+    LogDescription(WishAdvanced, lambda step, log: f"a wish for {log.format_item(step.item)} goes on"),
+    LogDescription(WishNoted, _describe_noted),
+)

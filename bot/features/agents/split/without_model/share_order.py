@@ -1,0 +1,106 @@
+"""Works out what each share of a plan waits for, from the order of its units and of its lines. Pure."""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import combinations
+
+from bot.basics.vocabulary import IssueId
+from bot.features.agents.split.without_model.line_order import LineOrder
+from bot.features.agents.split.without_model.shares import Share
+from bot.text.order.implied_order import TaskOrder
+from bot.text.units.unit import Unit
+
+
+def renumber_order(order: TaskOrder, find_line_at: Callable[[int], int]) -> TaskOrder:
+    """Return the dependencies of ``order`` with the numbers of lines in place of their offsets."""
+    renumbered = TaskOrder()
+    for start, earlier in order.stated.items():
+        renumbered.stated[find_line_at(start)] = {*map(find_line_at, earlier)}
+    for start, earlier in order.usual.items():
+        renumbered.usual[find_line_at(start)] = {*map(find_line_at, earlier)}
+    for start, rows in order.in_cells.items():
+        renumbered.in_cells[find_line_at(start)] = [*map(find_line_at, rows)]
+    return renumbered
+
+
+def order_shares(shares: list[Share], line_order: TaskOrder, items: Mapping[int, Sequence[IssueId]]) -> LineOrder:
+    """Build the order among ``shares`` and the lines that have open ``items``.
+
+    Shares whose tasks wait for each other are joined in place, since neither could be finished first.
+    """
+    while True:
+        anchors = {*items, *(line for share in shares for line in share.group)}
+        order = LineOrder(
+            [share.group for share in shares],
+            _apply_order_of_units(shares, line_order, anchors),
+            items,
+            likely_done=[share.group for share in shares if share.destination.exists and not share.is_whole_unit],
+        )
+        pair = _find_entangled_pair(shares, order)
+        if pair is None:
+            return order
+        first, second = pair
+        first.tasks = sorted((*first.tasks, *second.tasks))
+        first.lines |= second.lines
+        first.joined += (second.unit, *second.joined)
+        shares.remove(second)
+
+
+def _apply_order_of_units(shares: Sequence[Share], line_order: TaskOrder, anchors: Collection[int]) -> TaskOrder:
+    """Return ``line_order`` with the order of the units in place of what it implies between them."""
+    order = TaskOrder(stated=line_order.stated, usual=defaultdict(set, line_order.usual))
+    for share in shares:
+        unit = share.unit
+        if unit.after is None:
+            continue
+        for line in unit.lines & order.usual.keys():
+            in_cells = line_order.in_cells.get(line, ())
+            order.usual[line] = (line_order.usual.get(line, set()) & unit.lines).union(in_cells)
+    for share in shares:
+        if share.unit.states_order or not _is_placed_by_its_lines(share, line_order):
+            earlier = _collect_lines_before(share.unit, anchors)
+            order.usual[share.group[0]] = order.usual[share.group[0]] | earlier
+        for other in share.unit.always_after:
+            order.usual[share.group[0]] = order.usual[share.group[0]] | other.lines.intersection(anchors)
+    for first, second in combinations(shares, 2):
+        if first.unit is second.unit and _follows_in_other_repo(second, first):
+            order.usual[second.group[0]] = order.usual[second.group[0]] | {first.group[0]}
+    return order
+
+
+def _follows_in_other_repo(share: Share, earlier: Share) -> bool:
+    is_free = share.is_parallel or earlier.destination.is_postponed or earlier.destination.apart
+    return share.destination.repo != earlier.destination.repo and not is_free
+
+
+def _is_placed_by_its_lines(share: Share, line_order: TaskOrder) -> bool:
+    """Return whether the plan states what the share waits for as a whole, for example in a drawing."""
+    unit = share.unit
+    tasks = [task for task in share.tasks if task not in unit.attached]
+    if len(tasks) < 2 and tasks != [unit.first]:
+        return False
+    common = set.intersection(*(line_order.stated.get(task, set()) for task in tasks))
+    return bool(common - unit.lines)
+
+
+def _collect_lines_before(unit: Unit, anchors: Collection[int]) -> set[int]:
+    """Return the ``anchors`` in the units that ``unit`` waits for, looking through those that are done."""
+    lines = set[int]()
+    units = [*(unit.after or ())]
+    for earlier in units:
+        own = earlier.lines.intersection(anchors)
+        lines |= own
+        if not own and earlier.states_order:
+            units += [other for other in earlier.after or () if other not in units]
+    return lines
+
+
+def _find_entangled_pair(shares: Sequence[Share], order: LineOrder) -> tuple[Share, Share] | None:
+    """Find two shares that may be one issue, and that wait for each other only because their tasks are grouped."""
+    awaited = {share: order.collect_with_dependencies([share.group]) for share in shares}
+    for first, second in combinations(shares, 2):
+        is_cycle = first.group in awaited[second] and second.group in awaited[first]
+        is_grouped = len(first.tasks) + len(second.tasks) > 2
+        if is_cycle and is_grouped and first.destination == second.destination:
+            return first, second
+    return None

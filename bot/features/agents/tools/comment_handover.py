@@ -1,0 +1,102 @@
+"""Gives a runner's agent the unanswered comments in full, and notes which comments its context has."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Literal, NamedTuple, cast
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.api.comments import has_words_of_person
+from bot.api.remarks import ThreadReader
+from bot.basics.vocabulary import CommentId, IssueId
+from bot.features.agents.claims.comment_receipts import CommentsFetched
+from bot.runner_api.agent_tools import ContextEntry, ContextReport
+from bot.runner_api.pull_rows import ReviewRow
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_booking
+from bot.state.feature_tables.claims import list_issues_closed_by
+from bot.state.feature_tables.comment_receipts import (
+    CommentReceipt,
+    list_handed_versions,
+    map_delivered_versions,
+    name_comment_version,
+)
+
+MAX_UNANSWERED_CHARS = 30_000
+"""Once unanswered comments take this much beside the context's size, further ones are shortened like all others."""
+
+_ListName = Literal["comments", "reviews", "plan_comments"]
+_LIST_NAMES: tuple[_ListName, ...] = ("comments", "reviews", "plan_comments")
+_Entry = ContextEntry | ReviewRow
+
+
+class _Offer(NamedTuple):
+    entry: _Entry
+    version: str
+
+
+class CommentHandover:
+    """Follows people's comments through one call of ``context``. It does nothing unless the call is for a run."""
+
+    def __init__(self, caller: Caller, item: IssueId) -> None:
+        self.reader = ThreadReader(item, caller.get_stored_text)
+        self._state = caller.state
+        self._item = item
+        self._run = AGENT_RUNS.of(self._state).get(item) if caller.grant.only == item else None
+        self._offers: dict[int, _Offer] = {}
+        """By the identity of the entry, since two comments can be alike."""
+
+    def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
+        """Note that ``entry`` stands for ``comment`` in ``thread``."""
+        if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
+            self._offers[id(entry)] = _Offer(entry, name_comment_version(comment, body))
+
+    @contextmanager
+    def spare_unanswered(self, report: ContextReport) -> Iterator[None]:
+        """Mark the comments that earlier work has not answered, and keep them out of ``report`` while it is cut."""
+        room = MAX_UNANSWERED_CHARS
+        spared: dict[_ListName, list[_Entry]] = {name: [] for name in _LIST_NAMES}
+        for name in _LIST_NAMES:
+            entries = _get_entries(report, name)
+            for entry in self._list_unanswered(report, name):
+                entry["unanswered"] = True
+                if room > 0:
+                    room -= len(str(entry))
+                    spared[name].append(entry)
+                    entries[:] = (other for other in entries if other is not entry)
+        yield
+        for name in _LIST_NAMES:
+            _get_entries(report, name)[:0] = spared[name]
+
+    async def record_receipt(self, report: ContextReport, calls: Calls) -> None:
+        """Write into the log which comments ``report`` has in full. Raises Outage."""
+        if not (self._run and self._run.is_running):
+            return
+        attempt = self._run.attempts[-1]
+        booking = find_booking(attempt.profile, attempt.token, self._state)
+        if booking is None or booking.time:  # Its prompt is made. A runner that resumes the tests asks too.
+            return
+        offers = (offer for name in _LIST_NAMES for offer in self._list_offers(report, name))
+        versions = {offer.version for offer in offers if not offer.entry.get("cut")}
+        if not versions.issubset(list_handed_versions(self._item, attempt.token, self._state)):
+            receipt = CommentReceipt(attempt.token, tuple(sorted(versions)))
+            await calls.submit(f"call:{calls.salt().hex()}", CommentsFetched(self._item, receipt), ())
+
+    def _list_offers(self, report: ContextReport, name: _ListName) -> list[_Offer]:
+        return [offer for entry in _get_entries(report, name) if (offer := self._offers.get(id(entry)))]
+
+    def _list_unanswered(self, report: ContextReport, name: _ListName) -> list[_Entry]:
+        if self._run is None or len(self._run.attempts) < 2:  # At first, all comments are part of the task.
+            return []
+        issues = {self._item}
+        if name == "reviews" and self._run.pull:
+            issues.update(list_issues_closed_by(self._run.pull, self._state))
+        delivered = {version for issue in issues for version in map_delivered_versions(issue, self._state)}
+        return [
+            offer.entry
+            for offer in self._list_offers(report, name)
+            if offer.version not in delivered and offer.entry["origin"] == "maintainer"
+        ]
+
+
+def _get_entries(report: ContextReport, name: _ListName) -> list[_Entry]:
+    return cast("list[_Entry]", report[name])

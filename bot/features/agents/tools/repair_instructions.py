@@ -1,0 +1,126 @@
+"""Gives an agent the instructions of ``/ecos repair WORDS`` commands that it would not find on the pull request."""
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from bot.api.caller import Caller
+from bot.basics.vocabulary import CommentId, IssueId
+from bot.features.agents.repairs.evidence import add_comment_location
+from bot.features.agents.repairs.wishes import describe_other_recipients, find_wish_of_request
+from bot.features.agents.tools.wishes import list_preceding_exchange
+from bot.github.evidence.job_log import clean_output
+from bot.github.feedback import LineComment
+from bot.messaging.events.formats import format_timestamp
+from bot.record.clients import REMARK_REASONS
+from bot.record.text import read_span
+from bot.runner_api.pull_rows import ReviewRow
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.repairs import LinePlace, list_open_repair_requests, list_postponed_requests
+from bot.state.feature_tables.replies import AgentReply, list_standing_replies
+from bot.text.hidden_text import strip_invisible_characters
+
+MAX_EARLIER_REPLIES = 3
+
+
+async def list_repair_instructions(
+    caller: Caller, pull: IssueId, reader: IssueId | None, line_comments: Mapping[CommentId, LineComment]
+) -> list[ReviewRow]:
+    """Return the texts of the open repair requests for ``pull`` that its thread lacks, the newest first.
+
+    For the agent of the issue ``reader``, the requests that wait for the repairs of other issues are left out.
+    """
+    state = caller.state
+    postponed = list_postponed_requests(pull, reader, state) if reader else []
+    requests = [request for request in list_open_repair_requests(pull, state) if request not in postponed]
+    rows = []
+    for request in reversed(requests):
+        if (wish := request.wish) is None:
+            continue
+        if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
+            continue
+        passage = await caller.attribute_text(text[wish.words.start : wish.words.end], wish.by, pull.repo)
+        row = ReviewRow(
+            pull_request=str(caller.format_item_name(pull)),
+            by=wish.by.login,
+            origin=passage.origin,
+            at=format_timestamp(request.at),
+            text=passage.get_readable_text(),
+        )
+        if request.issue:
+            row["issue"] = str(caller.format_item_name(request.issue))
+        if wish.place:
+            _add_place(row, wish.place, caller)
+        elif request.comment and request.comment in line_comments:
+            add_comment_location(row, line_comments[request.comment])
+            row["path_origin"] = "agent"
+        rows.append(row)
+        if row["text"] and (found := find_wish_of_request(request.key, state)):
+            plan, plan_wish, recipient = found
+            row["text"] += describe_other_recipients(plan_wish, recipient, state)
+            rows += (
+                ReviewRow(
+                    pull_request=row["pull_request"],
+                    by=said["by"],
+                    origin=said["origin"],
+                    at=said["at"],
+                    text=said["text"],
+                    is_settled=True,
+                )
+                for said in list_preceding_exchange(caller, plan, plan_wish, recipient)
+            )
+    is_for_whole_pull = reader is None or any(
+        not request.issue for request in requests if request.flaw in REMARK_REASONS
+    )
+    replies = [reply for reply in list_standing_replies(pull, state) if is_for_whole_pull or reply.issue == reader]
+    return rows + await _list_settled_remarks(caller, pull, replies)
+
+
+def list_comments_passed_to_others(
+    caller: Caller, pull: IssueId, reader: IssueId, line_comments: Iterable[LineComment]
+) -> list[LineComment]:
+    """List those of ``line_comments`` that a person has sent from the review page to another issue than ``reader``."""
+    state = caller.state
+    wishes = (request.wish for request in list_postponed_requests(pull, reader, state))
+    remarks = [(wish.place.path, wish.words) for wish in wishes if wish and wish.place]
+    runs = (AGENT_RUNS.of(state).get(issue) for issue in list_pull_members(pull, state) if issue != reader)
+    triggers = (trigger for run in runs if run for attempt in run.attempts for trigger in attempt.triggers)
+    remarks += ((trigger.path, trigger.wish) for trigger in triggers if trigger.path and trigger.wish)
+    get_text = caller.get_stored_text
+    sent = {(read_span(path, get_text), *read_span(words, get_text).split()) for path, words in remarks}
+    return [comment for comment in line_comments if (comment.path, *(comment.body or "").split()) in sent]
+
+
+async def _list_settled_remarks(caller: Caller, pull: IssueId, replies: Sequence[AgentReply]) -> list[ReviewRow]:
+    """Return the last ``replies`` and their remarks, the newest first, since a new remark may refer to them."""
+    rows = []
+    for _, attempt in reversed(replies[-MAX_EARLIER_REPLIES:]):
+        reply = caller.get_stored_text(attempt.reply) if attempt.reply else None
+        texts = [(reply, ClaimHolder(agent=attempt.profile), attempt.ended or attempt.began)]
+        texts += [
+            (read_span(trigger.wish, caller.get_stored_text), ClaimHolder(login=trigger.login), trigger.at)
+            for trigger in attempt.triggers
+            if trigger.wish
+        ]
+        for text, author, written_at in texts:
+            passage = await caller.attribute_text(text, author, pull.repo)
+            row = ReviewRow(
+                pull_request=str(caller.format_item_name(pull)),
+                by=passage.by,
+                origin=passage.origin,
+                at=format_timestamp(written_at),
+                text=passage.get_readable_text(),
+                is_settled=True,
+            )
+            rows.append(row)
+    return rows
+
+
+def _add_place(row: ReviewRow, place: LinePlace, caller: Caller) -> None:
+    row["path"] = strip_invisible_characters(read_span(place.path, caller.get_stored_text))
+    row["path_origin"] = "agent"  # Only an agent's pull request takes remarks.
+    row["line"] = place.line
+    row["commit"] = place.commit
+    row["hunk"] = clean_output(read_span(place.code, caller.get_stored_text))
+    if place.on_base:
+        row["on_base"] = True

@@ -1,0 +1,70 @@
+"""Defines the log's records about silenced rules and digests, and folds them into the state."""
+
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.oversight.awareness.signal import SILENCED_RULES, AwarenessRuleId, BriefLine, RuleSilence
+from bot.record.fact import BotOnlyActivityObserved
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.record.link import Provenance
+from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@kind("rule-silenced")
+class RuleSilenced(Fact):
+    """Somebody silenced an awareness rule for an item, or ended that silence."""
+
+    item: IssueId
+    rule: AwarenessRuleId
+    until: Instant | None
+    """When the silence ends, or ``None`` if this fact ends it."""
+    provenance: Provenance
+
+
+@kind("digest-planned")
+class DigestPlanned(Fact):
+    """The next weekly digest in the thread of ``item`` was scheduled, or the digests there were stopped."""
+
+    item: IssueId
+    due: Instant | None
+    """When the next digest is due, or ``None`` if the thread gets no more digests."""
+
+
+@kind("digest-due")
+class DigestDue(FeatureInbound):
+    """The event that a weekly digest is due in the thread of ``item``."""
+
+    item: IssueId
+    due: Instant
+    lines: tuple[BriefLine, ...]
+    """The lines that the leading replica has computed for the readers of ``item``."""
+
+
+def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
+    silences = [silence for silence in SILENCED_RULES.of(branch).get(fact.item, ()) if silence.rule is not fact.rule]
+    if fact.until is not None:
+        silences.append(RuleSilence(fact.rule, fact.until, fact.provenance.login))
+    if silences:
+        SILENCED_RULES.put(branch, fact.item, tuple(silences), index)
+    else:
+        SILENCED_RULES.drop(branch, fact.item, index)
+
+
+def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
+    if fact.due is None:
+        DIGEST_DUE_TIMES.drop(branch, fact.item, index)
+    else:
+        DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
+
+
+def _fold_idle_observed(branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant) -> None:
+    IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
+
+
+FOLDS = (
+    FactFold(RuleSilenced, _fold_rule_silenced),
+    FactFold(DigestPlanned, _fold_digest_planned),
+    FactFold(BotOnlyActivityObserved, _fold_idle_observed),
+)

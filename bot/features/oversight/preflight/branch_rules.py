@@ -1,0 +1,28 @@
+"""Checks whether the rules of a default branch let ecos merge an agent's pull request."""
+
+from bot.features.pulls.merging.branch_rules import list_merge_methods
+from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.runner_api.preflight import PreflightFinding, Problem
+
+_FORBIDDING_RULE_TYPES = ("update", "lock_branch", "merge_queue", "required_deployments")
+"""The rules that a pull request does not meet just by passing its checks."""
+
+
+async def check_branch_rules(remote: RemoteRepository) -> list[PreflightFinding]:
+    """Return the rules that would stop a merge into the default branch. Raises Outage."""
+    name = str(remote.name)
+    settings = await remote.fetch_merge_settings()
+    rules = await remote.fetch_rules_if_protected(settings.default_branch)
+    rule_types = {rule.type for rule in rules}
+    findings = [
+        PreflightFinding(Problem.FORBIDDING_RULE, name, rule_type)
+        for rule_type in _FORBIDDING_RULE_TYPES
+        if rule_type in rule_types
+    ]
+    if any(rule.parameters and rule.parameters.needs_approval for rule in rules):
+        findings.append(PreflightFinding(Problem.REVIEW_REQUIRED, name))
+    if "required_signatures" in rule_types:
+        findings.append(PreflightFinding(Problem.SIGNATURES_REQUIRED, name))
+    if not list_merge_methods(settings, rules):
+        findings.append(PreflightFinding(Problem.NO_MERGE_METHOD, name))
+    return findings

@@ -1,0 +1,59 @@
+"""Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
+
+from bot.basics.vocabulary import Language
+from bot.features.oversight.preflight.texts import classify_base_test, describe_finding, join_repeated_findings
+from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+MAX_WARNINGS = 30
+_GITHUB_PROBLEMS = (
+    Problem.APP_PERMISSION,
+    Problem.REVIEW_REQUIRED,
+    Problem.SIGNATURES_REQUIRED,
+    Problem.FORBIDDING_RULE,
+    Problem.NO_MERGE_METHOD,
+    Problem.NOT_ADOPTED,
+    Problem.WRITE_LIMIT,
+    Problem.OUTSIDE_USERS,
+    Problem.STEP_BETWEEN,
+)
+"""The problems that only the bot finds. Their usual sentences tell of no machine."""
+
+
+def render_preflight(preflight: Preflight, language: Language) -> str:
+    """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
+    texts = TEXTS[language]
+    names = preflight.repositories
+    warnings = [_render_finding(finding, names, language) for finding in join_repeated_findings(preflight.findings)]
+    if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
+        warnings.append(texts.unchecked_machine())
+    results = list[Markdown]()
+    for test in sorted(preflight.base_tests, key=lambda test: test.repository):
+        if test.repository in names:
+            sentence = texts.base_test(
+                outcome=classify_base_test(test),
+                repository=test.repository,
+                has_uncovered=bool(test.uncovered_folders and test.can_be_compared),
+            )
+            (warnings if test.has_problem else results).append(sentence)
+    warnings = [*dict.fromkeys(warnings)]
+    note = texts.preflight(
+        repositories=names,
+        warnings=warnings[:MAX_WARNINGS],
+        more=len(warnings[MAX_WARNINGS:]),
+        results=[*dict.fromkeys(results)],
+    )
+    return str(note).strip()
+
+
+def _render_finding(finding: PreflightFinding, repositories: tuple[str, ...], language: Language) -> Markdown:
+    if finding.problem in _GITHUB_PROBLEMS:
+        quoted = PreflightFinding(finding.problem, f"`{finding.subject}`", finding.detail)
+        return Markdown(describe_finding(quoted, language))
+    if finding.problem is Problem.NO_TESTS and "," in finding.subject:
+        return TEXTS[language].without_tests(
+            repositories=[name for name in finding.subject.split(", ") if name in repositories]
+        )
+    repository = finding.subject if finding.subject in repositories else ""
+    return TEXTS[language].finding(problem=finding.problem.value, repository=repository)

@@ -1,0 +1,30 @@
+"""Defines what a server tells ``ecos doctor`` about its runners, its planner and its right to merge."""
+
+from bot.basics.frozen import dataclass
+from bot.runner_api.preflight import PreflightFinding
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunnerSetup:
+    """What a server has for the work of agents."""
+
+    connected_agents: tuple[str, ...]
+    """The agents whose runner is connected. An agent's token learns only of its own."""
+    is_starting: bool
+    """Whether the bot started so recently that a runner may not have connected yet."""
+    has_token_for_jobs: bool
+    """Whether some agent's token takes all jobs, so that the server itself need not be fit for them."""
+    requires_label: bool
+    planner: str
+    """The bot's ``ECOS_PLANNER``."""
+    planner_obstacle: str | None
+    """The ``JobObstacle`` that keeps each connected runner from planning, if ``planner`` names an agent."""
+    may_have_model: bool
+
+
+@dataclass(frozen=True, slots=True)
+class ServerReport:
+    runners: RunnerSetup | None
+    """None unless a runner is connected, or is meant to be always there."""
+    missing_permissions: tuple[PreflightFinding, ...]
+    """What the App lacks although merging is on."""

@@ -1,0 +1,187 @@
+"""Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
+
+from collections.abc import Sequence
+
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import Language
+from bot.record.plain import to_plain
+from bot.runner_api.preflight import (
+    BaseTest,
+    CommandOffer,
+    CommandResult,
+    CommandSearch,
+    PlannedAgent,
+    PlannedCommands,
+    Preflight,
+    PreflightFinding,
+    Problem,
+)
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+SHOWN_FOLDERS = 5
+MAX_SINGLE_WARNINGS = 3
+
+
+def _render(macro: str, language: Language, **values: str | bool) -> str:
+    # GitHub's escapes would garble paths and commands. No sentence that has any goes there.
+    verbatim = {name: Markdown(value) if isinstance(value, str) else value for name, value in values.items()}
+    return str(getattr(TEXTS[language], macro)(**verbatim))
+
+
+class CommandsRefused(UserMistake):
+    """Commands were not saved. ``reason`` chooses the sentence, which quotes ``subject`` and ``detail``."""
+
+    def __init__(self, reason: str, subject: str, detail: str = "") -> None:
+        self._values = {"reason": reason, "subject": subject, "detail": detail}
+        super().__init__(self.describe(Language.ENGLISH))
+
+    def describe(self, language: Language) -> str:
+        return _render("refusal", language, **self._values)
+
+
+def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
+    """Say what was found, and what to do about it."""
+    detail = " ".join(finding.detail.split()).removesuffix(".")
+    return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
+
+
+def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
+    """Return ``findings`` with one for all repositories that lack tests or a check, if these would hide the rest."""
+    names: dict[tuple[Problem, str], list[str]] = {}
+    for finding in findings:
+        if finding.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
+            names.setdefault((finding.problem, finding.detail), []).append(finding.subject)
+    joined = {key: ", ".join(subjects) for key, subjects in names.items() if len(subjects) > MAX_SINGLE_WARNINGS}
+    others = (finding for finding in findings if (finding.problem, finding.detail) not in joined)
+    return [*others, *(PreflightFinding(problem, subject, detail) for (problem, detail), subject in joined.items())]
+
+
+def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None, language: Language) -> str | None:
+    """Say what ``offer`` proposes for a repository without tests, or return None if it is not about ``finding``."""
+    name = finding.subject
+    if offer is None or finding.problem is not Problem.NO_TESTS:
+        return None
+    if name in offer.commands:
+        first, *others = (f"`{command}`" for command in offer.commands[name].splitlines())
+        if others:
+            return "\n".join((_render("offered_list", language, repository=name), first, *others))
+        return _render("offered_tests", language, repository=name, command=first)
+    if name in offer.unfitting:
+        return _render("no_fitting_tests", language, repository=name)
+    return None
+
+
+def classify_base_test(test: BaseTest) -> str:
+    """Return the word by which a template chooses the sentence for ``test``. It is empty until there is a result."""
+    if test.outcome == "failed" and test.can_be_compared:
+        return "checks-nothing" if test.unchecked_commands else "old-failures"
+    return test.outcome or ""
+
+
+def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
+    """Say how the test of a default branch has ended, or that it has not."""
+    outcome = classify_base_test(test)
+    detail = test.detail
+    if outcome == "checks-nothing":
+        detail = ", ".join(f"`{result.command}` ({result.ending})" for result in test.unchecked_commands)
+    sentence = _render(
+        "base_test",
+        language,
+        outcome=outcome,
+        repository=test.repository,
+        branch=test.branch,
+        detail=detail,
+        log=test.log,
+    )
+    if not (test.uncovered_folders and test.can_be_compared):
+        return sentence
+    folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
+    folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
+    return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
+
+
+def describe_command_outcome(result: CommandResult, language: Language = Language.ENGLISH) -> str:
+    """Say how a command does on the default branch, such as "251 pass, 2 fail already"."""
+    return _render(
+        "command_outcome",
+        language,
+        outcome=result.outcome.value,
+        passed=str(result.passed_count),
+        failed=str(result.failed_count),
+    )
+
+
+def describe_command_result(result: CommandResult) -> str:
+    """Name a command and its outcome on one line, for the terminal and for agents."""
+    return f"{'setup' if result.is_set_up else 'test':<5}  {result.command}: {describe_command_outcome(result)}"
+
+
+def describe_search(search: CommandSearch, language: Language = Language.ENGLISH) -> str:
+    """Say how far an agent's search for commands is."""
+    stage = "running" if search.is_running else "found" if search.lines.test else "nothing"
+    return _render(
+        "search",
+        language,
+        stage="failed" if search.fault else stage,
+        profile=search.profile,
+        repository=search.repository,
+        fault=search.fault,
+    )
+
+
+def list_accepting_words(search: CommandSearch) -> list[str]:
+    """Return the arguments of the command that saves what an agent has found, on the machine that will run it."""
+    words = ["run", "tests", search.repository, "--agent", search.remote_profile or search.profile]
+    words += (word for line in search.lines.test for word in ("--test", line))
+    words += (word for line in search.lines.setup or ("none",) for word in ("--setup", line))
+    return words
+
+
+def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
+    """Return a text for each agent with its limits, and for each repository whose commands have no results yet."""
+    connected = [agent for agent in preflight.agents if agent.is_connected]
+    lines = [_describe_agent(agent, language, is_script=agent.profile in preflight.scripts) for agent in connected]
+    lines += (
+        _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
+        for planned in preflight.reviewers
+    )
+    profiles = {commands.profile for commands in preflight.commands}
+    lines += (
+        _describe_commands(commands, language, names_profile=len(profiles) > 1)
+        for commands in preflight.commands
+        if (commands.setup or commands.test) and not _has_results(preflight.find_base_test(commands))
+    )
+    lines += (
+        _render("unseen_profile", language, profile=agent.profile)
+        for agent in connected
+        if agent.profile not in profiles
+    )
+    return lines
+
+
+def _describe_commands(commands: PlannedCommands, language: Language, *, names_profile: bool) -> str:
+    """Name a repository's commands in one sentence or, if it has several of a kind, on a line each."""
+    subject = f"{commands.repository} ({commands.profile})" if names_profile else commands.repository
+    if len(commands.setup) <= 1 and len(commands.test) <= 1:
+        return _render(
+            "commands", language, subject=subject, setup="".join(commands.setup), test="".join(commands.test)
+        )
+    lines = [_render("command_list", language, subject=subject)]
+    lines += (f"  {_render('listed_setup', language, command=command)}" for command in commands.setup)
+    lines += (f"  {_render('listed_test', language, command=command)}" for command in commands.test)
+    return "\n".join(lines)
+
+
+def _has_results(test: BaseTest | None) -> bool:
+    return test is not None and bool(test.commands)
+
+
+def _describe_agent(agent: PlannedAgent, language: Language, *, is_script: bool) -> str:
+    amounts = to_plain(agent.limits) | ({"attempts": 1} if is_script else {})
+    limits = (
+        _render("limit", language, name=name, amount=f"{amount:g}")
+        for name, amount in amounts.items()
+        if amount is not None
+    )
+    return _render("agent", language, profile=agent.profile, limits=", ".join(limits), is_script=is_script)

@@ -1,0 +1,23 @@
+"""Names, before an approval, the users of the changed libraries that get no issue."""
+
+from collections.abc import Iterator, Sequence
+
+from bot.api.caller import Caller
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.state.feature_tables.uses import list_uses
+from bot.work.outside_users import list_open_work, list_outside_users
+
+
+def map_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> dict[RepoId, list[RepoId]]:
+    """Map each of the changed ``repos`` that has visible users outside ``plan`` to these."""
+    uses = [use for use in list_uses(caller.state) if {use.user, use.library} <= caller.sees]
+    inside = {*repos, *(item.repo for item in list_open_work(plan, caller.build_work_model()))}
+    return {library: users for library in repos if (users := list_outside_users(library, inside, uses, caller.state))}
+
+
+def check_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> Iterator[PreflightFinding]:
+    repositories = caller.state.repositories
+    for library, users in map_outside_users(caller, repos, plan).items():
+        names = ", ".join(sorted(f"`{repositories[user].snapshot.name}`" for user in users))
+        yield PreflightFinding(Problem.OUTSIDE_USERS, str(repositories[library].snapshot.name), names)

@@ -1,0 +1,62 @@
+"""Finds the repositories in which agents will work."""
+
+from collections.abc import Iterator
+
+from bot.api.caller import Caller
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import IssueId, RepoId, RepoName
+from bot.config.values import quote_for_error
+from bot.features.agents.claims.barriers import list_agent_issues
+from bot.features.agents.split.comment import parse_proposal
+from bot.features.agents.split.names import resolve_repository_field
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import DraftPurpose
+from bot.record.policy import AGENT_NAME_PATTERN
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.feature_tables.run_requests import find_script
+from bot.state.model import State
+from bot.work.runnable import is_plan, list_issues_to_run
+
+
+def resolve_repository(name: str, state: State) -> RepositorySnapshot:
+    """Return the repository called ``OWNER/REPO``. Raises UserMistake if the bot knows none."""
+    owner, _, repo = name.partition("/")
+    if (repository := state.resolve_repository_name(RepoName(owner, repo))) is None:
+        raise UserMistake(
+            f"ecos does not follow {quote_for_error(name)}: check the name, or add it to the repositories of ecos"
+        )
+    return repository.snapshot
+
+
+def list_work_repositories(caller: Caller, plan: IssueId | None) -> list[RepoId]:
+    """List the visible repositories with open or proposed issues for agents: those of ``plan``, or all."""
+    work = caller.build_work_model()
+    if plan is None:
+        issues = list_agent_issues(caller.state)
+    else:
+        issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
+    repos = {issue.repo for issue in issues}.union(repo for repo, _ in list_proposed_work(caller, plan))
+    return sorted(repos & caller.sees)
+
+
+def find_plan_scripts(caller: Caller, plan: IssueId) -> set[str]:
+    """Return the script of each open or proposed issue of ``plan``. An empty name stands for the agents."""
+    work = caller.build_work_model()
+    issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
+    scripts = {find_script(issue, caller.state) for issue in issues}
+    return scripts.union(script for _, script in list_proposed_work(caller, plan))
+
+
+def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[RepoId, str]]:
+    """Yield the repository and the script, if any, of each proposed issue that is not for a person."""
+    state = caller.state
+    for draft in OPEN_DRAFTS.of(state).values():
+        home = state.repositories.get(draft.item.repo)
+        if not home or draft.purpose is not DraftPurpose.SPLIT or plan not in (None, draft.item):
+            continue
+        audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
+        for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
+            script = issue.script if AGENT_NAME_PATTERN.fullmatch(issue.script) else ""
+            if not issue.is_manual:
+                yield from ((repo, script) for repo in resolve_repository_field(issue.repository, audience))

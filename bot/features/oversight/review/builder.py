@@ -1,0 +1,269 @@
+"""Builds the data that a person needs to review the pull requests of a plan, without the diffs.
+
+The dashboard and ``ecos plan`` both show it. The functions are pure.
+"""
+
+from collections.abc import Sequence
+
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.plan_review.report import describe_plan_review
+from bot.features.agents.runs.texts import describe_awaited_push
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.agents.runs.turns.texts import describe_turn
+from bot.features.agents.split.wishes.texts import describe_wishes
+from bot.features.oversight.review.conversation import describe_conversation
+from bot.features.oversight.review.data import (
+    AgentDecision,
+    AwaitedItem,
+    MergeProgress,
+    MissingIssue,
+    OutsideUsers,
+    PinCommit,
+    PinMove,
+    PullReview,
+    Review,
+    UnchangedIssue,
+)
+from bot.features.oversight.review.groups import name_equal_diffs
+from bot.features.oversight.review.issue_review import (
+    describe_issue,
+    describe_needless_issues,
+    describe_test_result,
+    list_verdicts,
+    name_item,
+    read_text,
+)
+from bot.features.oversight.review.pin_review import describe_pins
+from bot.features.pulls.checks.rendering import describe_dependency_state, find_head_commit
+from bot.features.pulls.merging.check_summary import summarize_stored_checks
+from bot.features.pulls.merging.harms import describe_harmful_landings
+from bot.features.pulls.merging.outside.texts import describe_outside_users, find_missing_issues
+from bot.features.pulls.merging.prediction import foresee_outside_users, predict_from_state
+from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
+from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
+from bot.features.pulls.merging.testers import find_last_gap, preview_merge_test
+from bot.features.pulls.merging.texts import describe_stage
+from bot.features.pulls.merging.trial_texts import (
+    PinReader,
+)
+from bot.findings.stored_commits import has_untested_commits, list_delivered_commits
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.dependency_findings import DependencyFinding
+from bot.orchestrator.say.merge_ordering import MergeStep
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.held_workflows import find_approved_workflows
+from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pull_tests import (
+    CommitResult,
+    find_commit_result,
+    get_pull_tests,
+)
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker, takes_remarks
+from bot.text.markdown.strip import strip_markdown
+from bot.work.endings import get_end_reason
+from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
+from bot.work.pulls import list_issues_worked_on
+from bot.work.reasons import TAKEN_STATUSES, ReasonKind
+from bot.work.texts import render_reason
+
+
+def describe_review(
+    plan: IssueId, audience: Audience, language: Language, live: LiveFacts, prediction: MergePrediction | None = None
+) -> Review:
+    """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
+
+    Without a ``prediction`` from GitHub, the merge is judged from what ecos has read.
+    """
+    prediction = prediction or predict_from_state(plan, audience)
+    explained = explain_order(plan, prediction, audience, language)
+    steps = (*explained.order.free, *explained.order.stopped)
+    pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
+    heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
+    covered = {*heads}
+    covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
+    needless = describe_needless_issues(plan, audience)
+    covered.update(needless)
+    work = audience.work
+    missing = [
+        item
+        for item in find_contained_work(plan, work)
+        if work.is_open(item) and item not in covered and not work.find_open_child_work_items(item)
+    ]
+    finder = TurnFinder(work, live)
+    unchanged = {
+        issue: question for issue in missing if (question := find_unconfirmed_no_change(issue, audience.state))
+    }
+    progress = compute_progress(plan, work)
+    return Review(
+        item=name_item(plan, audience),
+        done=progress.done,
+        total=progress.total,
+        uncounted=len(progress.uncounted_tasks),
+        uncounted_ticked=len(progress.ticked_uncounted_tasks),
+        pull_requests=pulls,
+        equal_diffs=name_equal_diffs(heads, audience),
+        verdicts=list_verdicts(pulls),
+        wishes=describe_wishes(plan, audience, language),
+        plan_review=describe_plan_review(plan, audience, language),
+        harmed_branches=describe_harmful_landings(plan, audience, language),
+        outside_users=_list_outside_users(prediction.listed, audience, language),
+        conversation=describe_conversation(plan, None, audience),
+        decisions=_list_decisions(pulls),
+        unchanged=[
+            UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
+            for issue, question in unchanged.items()
+        ],
+        needed_no_change=[*needless.values()],
+        missing=[
+            _describe_issue_without_pull(issue, audience, language, finder)
+            for issue in missing
+            if issue not in unchanged
+        ],
+        dropped=[
+            name_item(issue, audience)
+            for issue in find_contained_work(plan, work)
+            if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED or issue in DROPS.of(audience.state)
+        ],
+        lines_without_issue=[
+            words
+            for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()
+            for words in audience.get_entry_texts(parent, tasks)
+        ],
+    )
+
+
+def _list_outside_users(listed: Sequence[IssueId], audience: Audience, language: Language) -> list[OutsideUsers]:
+    pulls = {pinned.pull: pinned for pinned in foresee_outside_users(listed, audience)}
+    repositories = audience.state.repositories
+    rows = []
+    for pull, words in describe_outside_users(pulls.values(), audience, language).items():
+        missing = find_missing_issues(pulls[pull].outside_users, pull, audience)
+        row = OutsideUsers(
+            item=name_item(pull, audience),
+            words=str(words),
+            plan=name_item(missing.plan, audience) if missing else None,
+            without_issue=[str(repositories[repo].snapshot.name) for repo in missing.repos] if missing else [],
+        )
+        rows.append(row)
+    return rows
+
+
+def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
+    """List the agents' decisions for each issue. One that a repair repeats is listed once, with its first commit."""
+    rows: dict[tuple[str, str], AgentDecision] = {}
+    issues = (issue for pull in pulls for issue in pull.issues)
+    for issue in issues:
+        item = issue.item
+        for delivery in issue.deliveries:
+            for decision in delivery.agent_decisions:
+                row = AgentDecision(item=item, commit=delivery.commit, agent_decision=decision)
+                rows.setdefault((item.url, decision), row)
+    return list(rows.values())
+
+
+def _describe_pull(
+    step: MergeStep, explained: ExplainedOrder, listed: Sequence[IssueId], audience: Audience, language: Language
+) -> PullReview:
+    """Return the review data of one pull request: its author, checks, dependencies and issues."""
+    pull = step.item
+    state = audience.state
+    branches = BRANCHES.of(state).get(pull)
+    head = find_head_commit(pull, state)
+    flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
+    delivered = list_delivered_commits(pull, state)
+    is_untested = has_untested_commits(pull, head, state)
+    is_stopped = step in explained.order.stopped
+    stop = explain_stop(pull, explained, audience, language) if is_stopped else None
+    issues = _list_issues_of_pull(pull, audience)
+    return PullReview(
+        item=name_item(pull, audience),
+        by=name_pull_maker(pull, state),
+        head=head or None,
+        has_untested_commits=is_untested,
+        head_tested=describe_test_result(find_commit_result(pull, head, state), audience),
+        has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
+        merge=_describe_merge_request(pull, audience, language),
+        merge_test=strip_markdown(announce_test(preview_merge_test(pull, head, state), audience, language)),
+        test_gap=strip_markdown(announce_gap(find_last_gap(pull, head, state), audience, language)),
+        pins=describe_pins(pull, listed, PinReader(audience, language)),
+        pin_commits=[
+            _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins
+        ],
+        side_branch=bool(branches and branches.base),
+        checks=summarize_stored_checks(pull, audience),
+        stopped=is_stopped,
+        left_out=strip_markdown(stop) if stop else None,
+        waits_for=[_describe_dependency(wait, audience) for wait in step.waits],
+        unknown_dependencies=step.unread,
+        changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
+        has_question=any(find_open_question(issue, state) for issue in issues),
+        has_conflict=RepairReason.CONFLICTS in flaws,
+        needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
+        repairable=takes_remarks(pull, state),
+        issues=[describe_issue(issue, pull, audience, language, has_untested_commits=is_untested) for issue in issues],
+    )
+
+
+def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> MergeProgress | None:
+    """Return who asked to merge ``pull`` and how far that has got, or ``None`` if nobody asked."""
+    merge = find_merge_request(pull, audience.state)
+    if merge is None:
+        return None
+    request, pinned = merge
+    words = strip_markdown(describe_stage(pinned, audience, language))
+    return MergeProgress(by=request.by.login, stage=pinned.stage, words=words)
+
+
+def _describe_pin_commit(result: CommitResult) -> PinCommit:
+    return PinCommit(
+        commit=result.commit,
+        moved=[PinMove(package=pin.package, to=pin.target) for pin in result.moved_pins],
+        only_in_workspace=result.only_in_workspace,
+    )
+
+
+def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> AwaitedItem:
+    closers = sorted(audience.work.get_neighbours(dependency.item).closed_by)
+    return AwaitedItem(
+        item=name_item(dependency.item, audience),
+        closed_by=[
+            name_item(pull, audience).name
+            for pull in closers
+            if audience.is_open(pull) and audience.is_open(dependency.item)
+        ],
+        state=describe_dependency_state(dependency, audience) or "unknown",
+    )
+
+
+def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
+    """Return the issues whose work ``pull`` has, as far as the readers may see them."""
+    return [
+        issue
+        for issue in sorted(list_issues_worked_on(pull, audience.state, with_inferred=True))
+        if audience.can_see_item(issue) and issue in audience.state.items
+    ]
+
+
+def _describe_issue_without_pull(
+    issue: IssueId, audience: Audience, language: Language, finder: TurnFinder
+) -> MissingIssue:
+    standing = audience.work.explain_status(issue)
+    reasons = [
+        strip_markdown(render_reason(reason, audience.render_short_name, language)) for reason in standing.reasons
+    ]
+    if not reasons and find_approved_workflows(issue, audience.state):
+        reasons = [describe_awaited_push(language)]
+    agent_run = AGENT_RUNS.of(audience.state).get(issue)
+    is_unread = bool(agent_run and agent_run.pull and agent_run.pull not in audience.state.items)
+    return MissingIssue(
+        item=name_item(issue, audience),
+        status=standing.status.value,
+        reasons=reasons,
+        has_unread_pull=is_unread and standing.status in TAKEN_STATUSES,
+        turn=describe_turn(issue, finder, audience, language),
+    )

@@ -1,0 +1,279 @@
+"""Defines the data of a plan's review. The names of the fields are the keys of its JSON.
+
+The types that the dashboard changes or extends are standard dataclasses. The others load faster as structs.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.basics import frozen
+from bot.basics.vocabulary import PinStage
+from bot.features.agents.runs.plan_review.report import PlanReviewReport
+from bot.features.agents.runs.turns.texts import TurnDescription
+from bot.features.agents.split.wishes.texts import WishRow
+from bot.features.pulls.merging.arguments import CheckSummary, PinFinding
+from bot.findings.wording import Remark, WordedVerdict
+from bot.record.pins import PackageChange
+from bot.record.proof import CommitProof
+from bot.state.feature_tables.merges import MergeStage
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class NamedItem:
+    name: str
+    repository: str
+    number: int
+    title: str
+    state: str | None
+    url: str
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class SiblingCommit:
+    repository: str
+    commit: str
+    stands_in_for: str | None
+    """The pinned package whose place it took."""
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class PassConditions:
+    """The base and the siblings with which a commit passed its tests."""
+
+    base: str
+    siblings: list[SiblingCommit]
+    only_in_workspace: bool
+
+
+@dataclass(kw_only=True)
+class DeliveryReview:
+    """One commit that a runner pushed."""
+
+    commit: str
+    agent_summary: str
+    agent_decisions: list[str]
+    tests_passed: list[str]
+    """The test commands that succeeded."""
+    tests_with_old_failures: list[str]
+    """The test commands in which only tests failed that fail on the base too."""
+    tests_caveat: str
+    """Why the run as a whole deserves no plain green mark, or empty if it does."""
+    tested: PassConditions | None
+    repair: bool
+    broke_off: bool
+    redone: bool
+    """Whether the issue was done again later."""
+    proof: CommitProof | None
+    remarks: list[Remark]
+    """The numbers of tests and the review of ``proof``, in words."""
+
+
+@dataclass(kw_only=True)
+class IssueReview:
+    """The work on one issue in one pull request."""
+
+    item: NamedItem
+    verdict: WordedVerdict
+    criteria: list[str]
+    deliveries: Sequence[DeliveryReview]
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class MergeProgress:
+    by: str
+    stage: MergeStage
+    words: str
+    """What follows the name of the pull request."""
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class PinProgress:
+    stage: PinStage
+    words: str
+    findings: tuple[PinFinding, ...] = ()
+    """What the move does besides moving the pins."""
+    changes: tuple[PackageChange, ...] = ()
+    """The packages of ``findings``, as data."""
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class PinMove:
+    package: str
+    to: str
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class PinCommit:
+    commit: str
+    moved: list[PinMove]
+    only_in_workspace: bool
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class AwaitedItem:
+    item: NamedItem
+    closed_by: list[str]
+    """The names of the open pull requests that will close it."""
+    state: str
+
+
+@dataclass(kw_only=True)
+class PullReview:
+    """One open pull request: its author, checks, dependencies and issues."""
+
+    item: NamedItem
+    by: str
+    head: str | None
+    has_untested_commits: bool
+    head_tested: PassConditions | None
+    has_unread_push: bool
+    merge: MergeProgress | None
+    merge_test: str
+    test_gap: str = ""
+    """The sentences that say what its last test has not compared, or empty."""
+    pins: PinProgress | None
+    pin_commits: list[PinCommit]
+    side_branch: bool
+    checks: CheckSummary
+    stopped: bool
+    """Whether it cannot merge yet."""
+    left_out: str | None
+    """Why a merge leaves it out, or stops at it."""
+    waits_for: list[AwaitedItem]
+    unknown_dependencies: int
+    changes_requested: bool
+    has_question: bool
+    """Whether one of its issues waits for an answer, so that no repair comes by itself."""
+    has_conflict: bool
+    needs_retest: bool
+    repairable: bool
+    issues: Sequence[IssueReview]
+
+
+@dataclass
+class AgentDecision:
+    item: NamedItem
+    commit: str
+    agent_decision: str
+
+
+@dataclass
+class UnchangedIssue:
+    """An issue that needs no change, says its agent."""
+
+    item: NamedItem
+    agent_reason: str
+
+
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class MissingIssue:
+    """An open issue of the plan that has no pull request."""
+
+    item: NamedItem
+    status: str
+    reasons: list[str]
+    has_unread_pull: bool
+    turn: TurnDescription | None
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class VerdictRow:
+    item: NamedItem
+    pull_request: NamedItem
+    verdict: WordedVerdict
+
+
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class SendingStep:
+    """A way to send a comment to the agent of ``item``."""
+
+    item: NamedItem
+    command: str
+    question_version: str | None
+    """The agent's open question, if the step is to answer that."""
+
+
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class UnansweredComment:
+    """A comment of a person with rights on ``item``, which no agent has worked on."""
+
+    item: NamedItem
+    url: str
+    by: str
+    text: str
+    is_sent: bool
+    steps: list[SendingStep]
+    """One of them is enough."""
+
+
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class UnchangedAnswer:
+    """The reply of an agent that changed nothing for ``remarks``."""
+
+    item: NamedItem
+    pull_request: NamedItem
+    remarks: list[str]
+    agent_reply: str
+    command: str
+    """The command with which a person insists."""
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class UnseenImage:
+    item: NamedItem
+    url: str
+    """The description or comment that has the image."""
+    address: str
+
+
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class Conversation:
+    """What agents did not get, and what they have answered without a change."""
+
+    is_complete: bool
+    """Whether GitHub has listed all comments."""
+    unanswered: list[UnansweredComment]
+    answered_unchanged: list[UnchangedAnswer]
+    unseen_images: list[UnseenImage]
+
+
+@dataclass(kw_only=True)
+class OutsideUsers:
+    """What the merge of the library's pull request ``item`` does to the users that it leaves out."""
+
+    item: NamedItem
+    words: str
+    """The rest of a sentence that begins with the item's name."""
+    plan: NamedItem | None
+    without_issue: list[str]
+    """The repositories that a split of ``plan`` can add an issue for."""
+
+
+@dataclass(kw_only=True)
+class Review:
+    """All that a person needs to review the pull requests of a plan, without the diffs."""
+
+    item: NamedItem
+    done: int
+    total: int
+    uncounted: int
+    """The number of checkboxes outside ``total``."""
+    uncounted_ticked: int
+    pull_requests: Sequence[PullReview]
+    """In merge order."""
+    equal_diffs: list[list[NamedItem]]
+    """The groups of pull requests with the same diff, the smallest first. None of them is worth a look."""
+    verdicts: list[VerdictRow]
+    """The most doubtful comes first."""
+    wishes: list[WishRow]
+    plan_review: PlanReviewReport | None
+    harmed_branches: list[str]
+    outside_users: list[OutsideUsers]
+    conversation: Conversation
+    decisions: list[AgentDecision]
+    unchanged: Sequence[UnchangedIssue]
+    needed_no_change: list[UnchangedIssue]
+    """Unlike ``unchanged``, these need no confirmation."""
+    missing: list[MissingIssue]
+    dropped: list[NamedItem]
+    lines_without_issue: list[str]

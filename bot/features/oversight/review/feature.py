@@ -1,0 +1,16 @@
+"""Registers the command ``/ecos plan`` with the core."""
+
+from bot.features.oversight.review.plan_command import (
+    PLAN_COMMAND_HANDLER,
+    PLAN_COMMAND_SPEC,
+    PLAN_MESSAGE_RENDERER,
+    PLAN_NEEDS,
+)
+from bot.orchestrator.feature import Feature
+
+REVIEW = Feature(
+    commands=(PLAN_COMMAND_SPEC,),
+    command_handlers=(PLAN_COMMAND_HANDLER,),
+    message_renderers=(PLAN_MESSAGE_RENDERER,),
+    decision_inputs=(PLAN_NEEDS,),
+)

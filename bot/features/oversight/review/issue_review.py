@@ -1,0 +1,135 @@
+"""Builds the review of one issue in a pull request: its verdict, its criteria and its commits. Pure."""
+
+from collections.abc import Iterable
+
+from bot.basics.vocabulary import IssueId, Language, TextId
+from bot.features.agents.claims.full_texts import read_full_text
+from bot.features.oversight.review.data import (
+    DeliveryReview,
+    IssueReview,
+    NamedItem,
+    PassConditions,
+    PullReview,
+    SiblingCommit,
+    UnchangedIssue,
+    VerdictRow,
+)
+from bot.findings.of_commits import JudgedCommit, add_commit, judge_issue, split_checking_commands
+from bot.findings.stored_commits import list_judged_commits, read_judged_commit
+from bot.findings.wording import (
+    WordedVerdict,
+    word_review,
+    word_test_caveat,
+    word_test_facts,
+    word_verdict,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.batches import find_accepted_no_change
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.feature_tables.run_requests import find_script
+from bot.text.agent_reports import read_agent_report
+from bot.text.criteria import list_criteria
+from bot.work.plan import find_contained_work
+
+
+def describe_issue(
+    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
+) -> IssueReview:
+    state = audience.state
+    item = name_item(issue, audience)
+    body = read_text(state.items[issue].body, audience)
+    deliveries = [row for row in RUNNER_DELIVERIES.of(state).get(issue, ()) if row.pull == pull]
+    last_start = max((position for position, row in enumerate(deliveries) if not row.is_repair), default=0)
+    commits: list[JudgedCommit] = []
+    rows = []
+    for position, delivery in enumerate(deliveries):
+        judged = read_judged_commit(issue, delivery, state, audience.words)
+        commits = add_commit([] if delivery.starts_over else commits, judged)
+        rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
+    return IssueReview(
+        item=item,
+        verdict=describe_verdict(issue, pull, audience, language, has_untested_commits=has_untested_commits),
+        criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
+        deliveries=rows,
+    )
+
+
+def describe_verdict(
+    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
+) -> WordedVerdict:
+    commits = list_judged_commits(issue, pull, audience.state, audience.words)
+    return word_verdict(judge_issue(commits, has_untested_commits=has_untested_commits), language)
+
+
+def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
+    """List the verdict of each issue, the most doubtful first, and otherwise in merge order."""
+    rows = (VerdictRow(issue.item, pull.item, issue.verdict) for pull in pulls for issue in pull.issues)
+    return sorted(rows, key=lambda row: row.verdict.result.rank)
+
+
+def describe_needless_issues(plan: IssueId, audience: Audience) -> dict[IssueId, UnchangedIssue]:
+    """Describe the issues of ``plan`` whose repositories needed no change. A script gives no reason."""
+    return {
+        issue: UnchangedIssue(
+            name_item(issue, audience), "" if find_script(issue, audience.state) else read_text(report.text, audience)
+        )
+        for issue in sorted(find_contained_work(plan, audience.work))
+        if (report := find_accepted_no_change(issue, audience.state))
+    }
+
+
+def _describe_delivery(
+    delivery: Delivery, commits: list[JudgedCommit], audience: Audience, language: Language, *, is_redone: bool
+) -> DeliveryReview:
+    """Describe ``delivery``, which is the last of ``commits``."""
+    report = read_agent_report(read_text(delivery.summary, audience))
+    judged = commits[-1]
+    passed, with_old_failures = split_checking_commands(read_text(delivery.tests, audience).splitlines(), judged)
+    return DeliveryReview(
+        commit=delivery.commit,
+        agent_summary=report.summary,
+        agent_decisions=list(report.decisions),
+        tests_passed=passed,
+        tests_with_old_failures=with_old_failures,
+        tests_caveat=word_test_caveat(commits, language),
+        tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
+        repair=delivery.is_repair,
+        broke_off=delivery.broke_off,
+        redone=is_redone,
+        proof=judged.proof,
+        remarks=[*word_test_facts(judged.check, language), *word_review(judged.review, language)],
+    )
+
+
+def describe_test_result(result: CommitResult | None, audience: Audience) -> PassConditions | None:
+    """Return the base and the siblings with which a commit passed its tests, or ``None`` if that is not known."""
+    if result is None:
+        return None
+    repositories = audience.state.repositories
+    packages = {stand_in.pin.repo: stand_in.pin.package for stand_in in result.stand_ins}
+    siblings = [
+        SiblingCommit(str(repositories[repo].snapshot.name), commit, packages.get(repo))
+        for repo, commit in result.siblings
+        if repo in repositories and audience.can_name_repo(repo)
+    ]
+    return PassConditions(result.base, siblings, result.only_in_workspace)
+
+
+def name_item(item: IssueId, audience: Audience) -> NamedItem:
+    """Return the name, title, state and URL of a visible ``item``."""
+    repository = audience.state.repositories[item.repo].snapshot.name
+    state = audience.get_item_state(item)
+    return NamedItem(
+        name=f"{repository.name}#{item.number}",
+        repository=str(repository),
+        number=item.number,
+        title=audience.get_title_text(item) or "",
+        state=state.value if state else None,
+        url=audience.format_item_url(item),
+    )
+
+
+def read_text(text: TextId | None, audience: Audience) -> str:
+    """Return the content of the stored ``text``, or an empty string if there is none or it was erased."""
+    return (audience.words(text) if text else None) or ""

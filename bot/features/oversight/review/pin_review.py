@@ -1,0 +1,46 @@
+"""Says in a review what becomes of the pins of a pull request. Pure."""
+
+from collections.abc import Sequence
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
+from bot.features.oversight.review.data import PinProgress
+from bot.features.pulls.checks.rendering import find_head_commit
+from bot.features.pulls.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.pulls.merging.prediction import pin_stored_pulls
+from bot.features.pulls.merging.trial_texts import PinReader, list_pin_findings
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import MergeStage, PinnedPull, find_merge_request
+from bot.state.feature_tables.pull_tests import find_pin_stage
+from bot.text.markdown.strip import strip_markdown
+
+
+def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -> PinProgress | None:
+    """Say what must still happen to the pins of ``pull`` in a merge of ``listed``, or None if it needs no stand-in."""
+    audience = reader.audience
+    head = find_head_commit(pull, audience.state)
+    stage = find_pin_stage(pull, head, audience.state)
+    if stage is None:
+        return None
+    pinned = foresee_pins(pull, listed if pull in listed else [pull], audience)
+    if words := describe_pin_stage(pull, head, audience, reader.language):
+        sentences = f"{audience.render_short_name(pull)} {words}"
+    else:
+        sentences = announce_pins(pinned, reader)
+    findings = list_pin_findings(pinned, reader, in_full=True)
+    return PinProgress(
+        stage=stage,
+        words=strip_markdown(sentences),
+        findings=tuple(replace(finding, words=strip_markdown(finding.words)) for finding in findings),
+        changes=pinned.trial.changes if pinned.trial and reader.may_see_names(pull) else (),
+    )
+
+
+def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> PinnedPull:
+    """Return ``pull`` with its newest trial, and with the choice of its waiting request, or else of a bare one."""
+    pinned = pin_stored_pulls(listed, audience)[listed.index(pull)]
+    if merge := find_merge_request(pull, audience.state):
+        _, requested = merge
+        if requested.stage is MergeStage.WAITING:
+            return replace(requested, trial=pinned.trial)
+    return pinned

@@ -1,0 +1,259 @@
+"""Defines the command ``/ecos plan``, which shows in which order interdependent open pull requests can merge."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from bot.basics.errors import Outage
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, Permission
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_item_argument
+from bot.commands.command import Command
+from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.features.oversight.review.pin_review import foresee_pins
+from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
+from bot.features.oversight.review.plan_comment.opening import join_blocks, render_stage
+from bot.features.pulls.checks.rendering import (
+    MAX_NAMES_PER_SENTENCE,
+    describe_dependency_state,
+    find_head_commit,
+)
+from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
+from bot.features.pulls.merging.check_waivers import find_requested_item
+from bot.features.pulls.merging.commands import make_read_round, make_thread_audience
+from bot.features.pulls.merging.listing import may_merge
+from bot.features.pulls.merging.prediction import fetch_thorough_prediction, foresee_outside_users, predict_from_state
+from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order
+from bot.features.pulls.merging.replies import render_outside_users, render_pins
+from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
+from bot.features.pulls.merging.testers import preview_merge_test
+from bot.features.pulls.merging.texts import describe_stage
+from bot.features.pulls.merging.trial_texts import list_pin_repos
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
+from bot.orchestrator.inputs.decision_needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
+from bot.orchestrator.inputs.name_lookup import look_up_mention
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
+from bot.orchestrator.say.wording import truncate_list
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import CommentWritten
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeNoted
+from bot.state.cycles import ItemPath
+from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, find_merge_request
+from bot.state.views import get_issue_ref
+from bot.text.mentions import ItemMention
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+
+SHORT_SHA_LENGTH = 7
+"""The number of leading digits of a commit's hash that are shown."""
+
+
+@dataclass(frozen=True, slots=True)
+class Plan(Command):
+    """The command ``/ecos plan``, which shows the merge order for an item."""
+
+    target: ItemMention | None = None
+    """The item whose merge order is shown, or ``None`` for the thread's item."""
+
+
+@kind("plan-shown")
+class PlanShown(Message):
+    """The reply that shows the merge order for ``item``."""
+
+    item: IssueId
+    prediction: MergePrediction | None = None
+    """What GitHub showed when the command was given. Without it, the reply says what ecos has read."""
+
+
+@kind("merge-foreseen")
+class MergeForeseen(FeatureDetail):
+    """What a merge of ``item`` would do, as read from GitHub for ``/ecos plan``."""
+
+    item: IssueId
+    prediction: MergePrediction
+
+
+PLAN_COMMAND_SPEC = CommandSpec(
+    value=Plan,
+    group=CommandGroup.CHECKS,
+    permission=Permission.READ,
+    acting=False,
+    slots=(ArgumentSlot.TARGET,),
+    build=lambda filled: Plan(filled.target),
+    words=lambda command: format_item_argument(command.target),
+    usage="/ecos plan [<item>]",
+    examples=("/ecos plan", "/ecos plan acme/api#29"),
+)
+
+
+def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    if isinstance(target, MistakeNoted):
+        return CommandAnswer(target)
+    foreseen = situation.observed.details.get(MergeForeseen)
+    return CommandAnswer(PlanShown(target, foreseen.prediction if foreseen and foreseen.item == target else None))
+
+
+async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Ask GitHub for the first ``/ecos plan`` of a comment, if its writer could ask for a merge there."""
+    written = asked.inbound
+    state = asked.state
+    command = next((command for command, _ in asked.commands if isinstance(command, Plan)), None)
+    if not (command and state.policy.merge and isinstance(written, CommentWritten) and written.item.id in state.items):
+        return (), ()
+
+    item = written.item.id
+    audience = make_thread_audience(item, asked)
+    if command.target and (named := look_up_mention(command.target, audience.where, state)):
+        item = named[1]
+    reads = make_read_round(asked, asking)
+    with suppress(Outage):
+        is_known = item in state.items and audience.can_see_item(item)
+        is_small = is_known and len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
+        if is_small and await may_merge(written.comment.author, [written.item.id], state, reads):
+            prediction = await fetch_thorough_prediction(item, audience, reads)
+            return (MergeForeseen(item, prediction),), ()
+    return (), ()
+
+
+PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
+PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
+
+
+def _render_plan(message: PlanShown, audience: Audience) -> str:
+    """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
+    if audience.where is None or message.item not in audience.state.items:
+        return _render_merge_order(message, audience)
+    evidence = PlanEvidence(message.item, audience)
+    sections = evidence.render_sections() if evidence.has_runner_work else ()
+    return join_blocks((render_stage(message.item, audience), *sections, _render_merge_order(message, audience)))
+
+
+def _render_merge_order(message: PlanShown, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    prediction = message.prediction or predict_from_state(message.item, audience)
+    explained = explain_order(message.item, prediction, audience, audience.language)
+    order = explained.order
+    name = audience.render_item_link(message.item)
+    if not (order.free or order.stopped):
+        return str(say.plan_empty(name=name))
+    requested = _list_requested_pulls(order.free, audience)
+    waits = {
+        pinned.pull: describe_stage(pinned, audience, audience.language)
+        for pinned in requested
+        if pinned.note is None or pinned.note.cause is not MergeCause.TURN  # The order shows that one.
+    }
+    explained = replace(explained, remarks=explained.remarks | waits)
+    free_lines = [
+        f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
+        for position, step in enumerate(order.free, 1)
+    ]
+    stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
+    with_users = foresee_outside_users(prediction.listed, audience) if audience.where else []
+    may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
+    parts = (
+        say.plan_head(name=name) if free_lines else "",
+        "\n".join(truncate_list(free_lines, audience)),
+        _announce_tests(order.free, audience) if audience.state.policy.merge else "",
+        say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
+        "\n".join(truncate_list(stopped_lines, audience)),
+        "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
+        render_outside_users(with_users, audience).strip(),
+        *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in order.circles),
+        *(render_partly_merged_cycle(path, audience) for path in order.halves),
+        say.plan_unasked() if may_know_less else "",
+        _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
+    )
+    return "\n\n".join(str(part) for part in parts if part)
+
+
+def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:
+    visible = [*filter(audience.can_see_item, listed)]
+    with_pins = (pull for pull in visible if list_pin_repos(pull, audience.state))
+    pins = {pull: render_pins(foresee_pins(pull, visible, audience), audience) for pull in with_pins}
+    return [f"* {audience.render_item_link(pull)} · {words}" for pull, words in pins.items() if words]
+
+
+def _list_requested_pulls(steps: Sequence[MergeStep], audience: Audience) -> list[PinnedPull]:
+    """List the pull requests of ``steps`` that a request is waiting to merge."""
+    merges = (find_merge_request(step.item, audience.state) for step in steps)
+    return [pinned for _, pinned in filter(None, merges) if pinned.stage is MergeStage.WAITING]
+
+
+def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
+    """Name the requests to merge that stand, or else tell a reader on the terminal how to make one."""
+    say = TEXTS[audience.language]
+    sentences = (
+        say.plan_requested(
+            link=audience.render_item_link(item),
+            name=str(get_issue_ref(audience.state, item)),
+            is_comment=audience.where is not None,
+        )
+        for item in dict.fromkeys(find_requested_item(pinned.pull, audience) for pinned in requested)
+    )
+    return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
+
+
+def _announce_tests(steps: Sequence[MergeStep], audience: Audience) -> str:
+    """Name the pull requests whose merge may still stop at ecos's own test."""
+    state = audience.state
+    pulls = (step.item for step in steps)
+    tested = [pull for pull in pulls if preview_merge_test(pull, find_head_commit(pull, state), state).profile]
+    names = Markdown(", ").join(map(audience.render_item_link, tested[:MAX_NAMES_PER_SENTENCE]))
+    more = len(tested[MAX_NAMES_PER_SENTENCE:])
+    return TEXTS[audience.language].plan_tests(names=names, more=more) if tested else ""
+
+
+def _render_merge_step(step: MergeStep, explained: ExplainedOrder, audience: Audience, *, free: bool = False) -> str:
+    """Render one pull request of the merge order, with its head commit and what it waits for."""
+    say = TEXTS[audience.language]
+    waits = (
+        say.plan_wait(
+            name=audience.render_item_link(dependency.item),
+            pull=is_pull(dependency.item, audience),
+            state=describe_dependency_state(dependency, audience),
+            free=free,
+        )
+        for dependency in step.waits[:MAX_NAMES_PER_SENTENCE]
+    )
+    return str(
+        say.plan_row(
+            name=audience.render_item_link(step.item),
+            title=audience.render_title(step.item),
+            commit=find_head_commit(step.item, audience.state)[:SHORT_SHA_LENGTH],
+            waits=Markdown(", ").join(waits),
+            more=max(0, len(step.waits) - MAX_NAMES_PER_SENTENCE),
+            unread=CHECK_TEXTS[audience.language].misread(count=step.unread) if step.unread else "",
+            remark=explained.remarks.get(step.item, ""),
+        )
+    )
+
+
+def _render_cycle_path(path: ItemPath, audience: Audience) -> Markdown:
+    ellipsis_suffix = [Markdown("…")] if len(path) > MAX_NAMES_PER_SENTENCE else []
+    return Markdown(" → ").join([*map(audience.render_item_link, path[:MAX_NAMES_PER_SENTENCE]), *ellipsis_suffix])
+
+
+def render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
+    """Render the items of a partly merged cycle that are still open, in merge order.
+
+    That is the reverse of ``path``, on which each item needs the next one.
+    """
+    open_members = [member for member in reversed(path) if audience.is_open(member)]
+    names = Markdown(", ").join(map(audience.render_item_link, open_members[:MAX_NAMES_PER_SENTENCE]))
+    return TEXTS[audience.language].plan_half(
+        names=_render_cycle_path(path, audience), left=names, more=max(0, len(open_members) - MAX_NAMES_PER_SENTENCE)
+    )
+
+
+PLAN_MESSAGE_RENDERER = MessageRenderer(PlanShown, _render_plan)

@@ -1,0 +1,56 @@
+"""Records a plan's new outlook, and has its roll-up written again. Pure."""
+
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.record.action import RefreshItemAspect
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+
+@kind("plan-outlook-read")
+class PlanOutlookRead(FeatureInbound):
+    """The leader has found a new outlook of the plan ``item``. It is None once agents have no part in the plan."""
+
+    item: IssueId
+    outlook: PlanOutlook | None
+
+
+@kind("plan-outlook-changed")
+class PlanOutlookChanged(Fact):
+    """Records the content of a :class:`PlanOutlookRead`."""
+
+    item: IssueId
+    outlook: PlanOutlook | None
+
+
+def decide_outlook(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, PlanOutlookRead):
+        return EMPTY_DECISION
+    plan = inbound.item
+    return Decision((PlanOutlookChanged(plan, inbound.outlook),), (RefreshItemAspect(plan, ROLL_UP_ASPECT),))
+
+
+def _store_outlook(branch: State, fact: PlanOutlookChanged, index: Index, now: Instant) -> None:
+    # No decision reads an outlook, so a new one supersedes none.
+    if fact.outlook:
+        PLAN_OUTLOOKS.put(branch, fact.item, fact.outlook, None)
+    else:
+        PLAN_OUTLOOKS.discard(branch, fact.item)
+
+
+def _describe_change(fact: PlanOutlookChanged, log: LogFormatter) -> str:
+    stage = f"the stage {fact.outlook.position.condition}" if fact.outlook else "no stage"
+    return f"the roll-up of {log.format_item(fact.item)} shows {stage}"
+
+
+FOLDS = (FactFold(PlanOutlookChanged, _store_outlook),)
+LOG_DESCRIPTIONS = (
+    LogDescription(PlanOutlookRead, lambda read, log: f"ecos looked whose turn it is in {log.format_item(read.item)}"),
+    LogDescription(PlanOutlookChanged, _describe_change),
+)

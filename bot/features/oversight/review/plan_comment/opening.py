@@ -1,0 +1,155 @@
+"""Lays out the opening of a roll-up. It is read on phones, so it has no table, and the next step comes first. Pure."""
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.turn import Mover, Turn, TurnCause
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.oversight.awareness.needs import describe_equal_turns
+from bot.features.oversight.awareness.stage.description import describe_position
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
+from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanPosition, PlanStage
+from bot.features.oversight.awareness.stalls import CAUSES_OF_RUNNERS
+from bot.features.oversight.review.plan_comment.evidence import (
+    MAX_LONG_SECTION_CHARS,
+    TEXTS,
+    PlanEvidence,
+    render_section,
+)
+from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.prediction import list_caveats_from_state, pin_stored_pulls, predict_from_state
+from bot.features.pulls.merging.replies import (
+    MergeAccepted,
+    foresee_holds,
+    render_merge_list,
+    render_remarks_once,
+    say_how_to_close,
+)
+from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
+from bot.features.pulls.merging.texts import describe_harm, describe_stage
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+
+MAX_TURNS = 50
+MAX_NEXT_TURNS = 3
+MAX_MERGE_LIST_CHARS = 25_000
+_CAUSES_SHOWN_BY_MERGE = (TurnCause.REVIEW, TurnCause.PIN, TurnCause.UNTAKEN_JOB, TurnCause.MERGE_STOPPED)
+
+
+def select_turns(position: PlanPosition, turns: Sequence[Turn]) -> tuple[Turn, ...]:
+    """Select the turns of a person that the rest of the opening does not show, or else what moves next."""
+    stage = STAGE_BY_CONDITION[position.condition]
+    own = [turn for turn in turns if turn.mover is Mover.PERSON]
+    if stage is PlanStage.REVIEW:
+        own = [turn for turn in own if turn.cause is not TurnCause.REVIEW]
+    elif stage in (PlanStage.MERGING, PlanStage.MERGED):
+        own = [turn for turn in own if turn.cause not in (*_CAUSES_SHOWN_BY_MERGE, TurnCause.NOT_CLOSED)]
+    if own or stage is not PlanStage.WORK:
+        return tuple(own[:MAX_TURNS])
+    mover = min((turn.mover for turn in turns), key=[*Mover].index, default=None)
+    return tuple(turn for turn in turns if turn.mover is mover)[:MAX_NEXT_TURNS]
+
+
+def find_shown_outlook(plan: IssueId, audience: Audience) -> PlanOutlook | None:
+    """Return the outlook of ``plan``, if it was made for ``audience`` and names nothing that was hidden since."""
+    outlook = PLAN_OUTLOOKS.of(audience.state).get(plan)
+    if outlook is None or audience.where is None or audience.where.id != plan.repo or not audience.is_open(plan):
+        return None
+    named = [outlook.position.merge, outlook.position.awaited, *(turn.item for turn in outlook.turns)]
+    pulls = (turn.pull for turn in outlook.turns if turn.pull)
+    is_shown = all(is_visible(item, audience) for item in named if item) and all(map(audience.can_see_item, pulls))
+    return _follow_merge(plan, outlook, audience) if is_shown else None
+
+
+def _follow_merge(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> PlanOutlook:
+    """Return ``outlook`` with the merges since it was stored, which the rest of the roll-up shows already."""
+    if outlook.position.condition is not PlanCondition.MERGING:
+        return outlook
+    position = StageFinder(audience, NO_LIVE_FACTS).find_position(plan)
+    if position and position.condition in (PlanCondition.MERGING, PlanCondition.MERGED):
+        return replace(outlook, position=position)
+    return outlook
+
+
+def render_stored_opening(plan: IssueId, audience: Audience) -> str:
+    outlook = find_shown_outlook(plan, audience)
+    return render_opening(plan, outlook, audience) if outlook else ""
+
+
+def render_opening(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> str:
+    """Render the stage of ``plan`` and whose turn it is, and its review once it is ready."""
+    status = (_render_turns(outlook.turns, audience), _render_merges(plan, outlook.position, audience))
+    if outlook.has_review:
+        summary, *review = _render_review(plan, outlook, audience)
+        blocks = [summary, *status, *review]
+    elif outlook.position.condition is PlanCondition.MERGED:
+        blocks = [say_how_to_close(plan, audience), *status]
+    else:
+        blocks = [*status]
+    return join_blocks((_render_heading(plan, outlook.position, audience), *blocks))
+
+
+def render_stage(plan: IssueId, audience: Audience) -> str:
+    """Render only the stage of ``plan`` and whose turn it is, if agents work for it."""
+    outlook = find_shown_outlook(plan, audience)
+    if outlook is None:
+        return ""
+    return join_blocks((_render_heading(plan, outlook.position, audience), _render_turns(outlook.turns, audience)))
+
+
+def join_blocks(blocks: Iterable[str]) -> str:
+    return "\n\n".join(str(block).strip() for block in blocks if block)
+
+
+def _render_heading(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
+    stage = describe_position(plan, position, audience, audience.language)
+    return f"### {stage.label}\n\n{' · '.join((stage.headline, *stage.details))}"
+
+
+def _render_turns(turns: Sequence[Turn], audience: Audience) -> str:
+    title = TEXTS[audience.language].turns(is_yours=any(turn.mover is Mover.PERSON for turn in turns))
+    groups: dict[object, list[Turn]] = {}
+    for turn in turns:
+        groups.setdefault((turn.cause, turn.profile) if turn.cause in CAUSES_OF_RUNNERS else turn, []).append(turn)
+    rows = [describe_equal_turns(group, audience, audience.language) for group in groups.values()]
+    return render_section(title, rows, audience)
+
+
+def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
+    """Render how far each pull request of a request has got, and the default branches that a merge has harmed."""
+    language = audience.language
+    request = MERGE_REQUESTS.of(audience.state).get(position.merge) if position.merge else None
+    requested = [pinned for pinned in request.pulls if is_visible(pinned.pull, audience)] if request else []
+    words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
+    words |= {pinned.pull: describe_stage(pinned, audience, language) for pinned in requested}
+    rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)
+    return render_section(
+        TEXTS[language].merges(condition=position.condition.value), rows, audience, MAX_LONG_SECTION_CHARS
+    )
+
+
+def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> Iterator[str]:
+    """Yield the summary of the review, and then its sections."""
+    say = TEXTS[audience.language]
+    prediction = predict_from_state(plan, audience)
+    pulls = foresee_holds(pin_stored_pulls(prediction.listed, audience), prediction.held)
+    stored, _ = list_caveats_from_state(plan, prediction, audience)
+    caveats = tuple(caveat for caveat in (*stored, *outlook.comment_caveats) if is_visible(caveat.item, audience))
+    taken_count = sum(not pinned.has_stopped for pinned in pulls)
+    evidence = PlanEvidence(plan, audience)
+    is_on = audience.state.policy.merge
+    yield say.summary(
+        doubts=evidence.summarize_doubts(),
+        warnings=len(caveats) + len(describe_outside_users(pulls, audience, audience.language)),
+        taken=taken_count,
+        total=len(pulls) + len(prediction.left_out),
+        is_on=is_on,
+    )
+    yield from evidence.render_sections()
+    merge = MergeAccepted(pulls, prediction.left_out, caveats)
+    listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, in_review=True)
+    yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
+    yield say.commands(can_merge=bool(taken_count), is_on=is_on)

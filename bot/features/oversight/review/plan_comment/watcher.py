@@ -1,0 +1,198 @@
+"""Logs each change of what the roll-up of a plan for agents opens with."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import cache, partial
+
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, RepoId
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts, get_live_facts
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
+from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanStage
+from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
+from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
+from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat, list_comment_caveats
+from bot.features.pulls.merging.comments.report import fetch_comment_report
+from bot.features.pulls.merging.comments.threads import Thread, list_threads
+from bot.github.limits import MINUTE
+from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.writes.marker import hash_text
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.runtime.context import MANY_LINKS, WorkerContext
+from bot.orchestrator.runtime.scheduler import WakeSignal
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.inbound import CommentDeleted, CommentWritten, Inbound
+from bot.record.payload import Decided, Done, Received
+from bot.record.text import TextLookup
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.joint_runs import JOINT_RUNS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.model import State
+from bot.state.repo_settings import find_master_issues
+
+CAUSE_PREFIX = "outlook:"
+LOOKS_PER_EDIT = 15
+"""How often ecos looks at most in the time between two edits of a roll-up."""
+RUNNER_CHECK_INTERVAL = Duration(30_000)
+"""How often ecos looks for runners that have come or gone, which the log does not show."""
+IDLE_INTERVAL = Duration(10 * MINUTE)
+"""How often ecos looks for waits that have ended with time."""
+COMMENT_LIFETIME = Duration(HOUR)
+"""How long the comments that were read count. ecos gets no event when a thread on a line is resolved."""
+
+
+@dataclass(frozen=True, slots=True)
+class _CommentReading:
+    threads: Sequence[Thread]
+    caveats: tuple[MergeCaveat, ...]
+    expires_at: Instant
+
+
+class OutlookWatcher(FeatureWorker):
+    """The worker that keeps ``PLAN_OUTLOOKS`` current. It asks GitHub only about plans that are under review."""
+
+    def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
+        super().__init__(context, gather_dependencies)
+        self._wake = WakeSignal(context.scheduler)
+        self._has_news = False
+        self._is_looking = False
+        self._readings: dict[IssueId, _CommentReading] = {}
+        self._commented: set[IssueId] = set()
+
+    @property
+    def busy(self) -> bool:
+        return self._has_news or self._is_looking
+
+    def on_inbound(self, inbound: Inbound) -> None:
+        state = self._context.state
+        if not (isinstance(inbound, CommentWritten | CommentDeleted) and _may_have_agents(state)):
+            return
+        if state.app and inbound.source.sender.id != state.app.user:
+            self._commented.add(inbound.item.id)
+            self._note_news()
+
+    def on_decision(self, decided: Decided) -> None:
+        if decided.facts and not decided.cause.startswith(CAUSE_PREFIX):
+            self._note_news()
+
+    def on_receipt(self, done: Done) -> None:
+        """Look again, since a write can pass the turn to a person, as that of a proposal does."""
+        if not done.cause.startswith(CAUSE_PREFIX):
+            self._note_news()
+
+    def _note_news(self) -> None:
+        if _may_have_agents(self._context.state):
+            self._has_news = True
+            self._wake.set()
+
+    async def run(self) -> None:
+        context = self._context
+        context.watch_state(lambda _: context.is_upgrading, self._wake)
+        seen = NO_LIVE_FACTS
+        due_at = context.now
+        while True:
+            live = replace(get_live_facts(context), rights={})
+            if context.is_upgrading or not _may_have_agents(context.state):
+                self._has_news = False
+            elif self._has_news or live != seen or context.now >= due_at:
+                seen = live
+                due_at = Instant(context.now + IDLE_INTERVAL)
+                await self._look_at_plans()
+                pause = context.limits.roll_up_gap // LOOKS_PER_EDIT
+                await context.scheduler.sleep_until(Instant(context.now + min(pause, 2_000)))
+            is_watching = PLAN_OUTLOOKS.of(context.state) or (live.is_starting and _may_have_agents(context.state))
+            await self._wake.wait(Instant(context.now + RUNNER_CHECK_INTERVAL) if is_watching else None)
+
+    async def _look_at_plans(self) -> None:
+        context = self._context
+        self._has_news = False
+        self._is_looking = True
+        self._forget_outdated_readings()
+        try:
+            state = context.state
+            make_audience = partial(_make_audience, state, context.pages, context.now)
+            find = partial(_find_outlooks, state, get_live_facts(context), make_audience)
+            is_large = len(state.links) >= MANY_LINKS
+            outlooks = await context.render_in_thread(find) if is_large else find(context.words)
+            for plan, outlook in outlooks.items():
+                await self._log_if_changed(plan, outlook, make_audience(context.words, plan.repo))
+        finally:
+            self._is_looking = False
+
+    def _forget_outdated_readings(self) -> None:
+        self._readings = {
+            plan: reading
+            for plan, reading in self._readings.items()
+            if self._context.now < reading.expires_at
+            if self._commented.isdisjoint(thread.item for thread in reading.threads)
+        }
+        self._commented.clear()
+
+    async def _log_if_changed(self, plan: IssueId, outlook: PlanOutlook | None, audience: Audience) -> None:
+        context = self._context
+        if outlook and outlook.has_review:
+            outlook = replace(outlook, comment_caveats=await self._fetch_comment_caveats(plan, audience))
+        if outlook:
+            outlook = replace(outlook, digest=hash_text(render_opening(plan, outlook, audience)))
+        read = PlanOutlookRead(plan, outlook)
+        if outlook != PLAN_OUTLOOKS.of(context.state).get(plan) and read not in context.inbounds.values():
+            cause = f"{CAUSE_PREFIX}{plan.repo}/{plan.number}@{context.state.applied_index}"
+            await context.propose(Received(read), cause)
+            await context.wait_for_decision(cause)
+
+    async def _fetch_comment_caveats(self, plan: IssueId, audience: Audience) -> tuple[MergeCaveat, ...]:
+        context = self._context
+        threads = list_threads(plan, audience)
+        if (reading := self._readings.get(plan)) and reading.threads == threads:
+            return reading.caveats
+        reads = ReadRound(partial(context.send, background=True), run_in_turn)
+        try:
+            caveats = tuple(list_comment_caveats(await fetch_comment_report(plan, audience, reads)))
+            lifetime = COMMENT_LIFETIME
+        except Outage:
+            # A review keeps what it shows, since a merge reads the comments again anyway.
+            shown = PLAN_OUTLOOKS.of(context.state).get(plan)
+            unread = (MergeCaveat(plan, CaveatKind.UNREAD_COMMENTS),)
+            caveats = shown.comment_caveats if shown and shown.has_review else unread
+            lifetime = RUNNER_CHECK_INTERVAL
+        self._readings[plan] = _CommentReading(threads, caveats, Instant(context.now + lifetime))
+        return caveats
+
+
+def _may_have_agents(state: State) -> bool:
+    tables = (AGENT_RUNS.of(state), JOINT_RUNS.of(state), RUN_REQUESTS.of(state), PLAN_OUTLOOKS.of(state))
+    return bool(any(tables) or state.policy.agent_rules.runner_label) and not is_standing_back(state)
+
+
+def _make_audience(state: State, pages: str, now: Instant, words: TextLookup, repo: RepoId) -> Audience:
+    return Audience(state, words, pages, state.repositories[repo].snapshot, now)
+
+
+def _find_outlooks(
+    state: State, live: LiveFacts, make_audience: Callable[[TextLookup, RepoId], Audience], words: TextLookup
+) -> dict[IssueId, PlanOutlook | None]:
+    """Find the position and the turns of each plan that has an outlook, or should get one."""
+    stored = PLAN_OUTLOOKS.of(state)
+    masters = find_master_issues(state)
+    get_finder = cache(lambda repo: StageFinder(make_audience(words, repo), live))
+    outlooks: dict[IssueId, PlanOutlook | None] = {}
+    for plan in sorted({*masters, *stored}):
+        if plan not in state.items or not is_adopted(plan.repo, state) or state.is_out_of_reach(plan.repo):
+            continue
+        finder = get_finder(plan.repo)
+        position = finder.find_position(plan) if plan in masters and finder.audience.is_open(plan) else None
+        if position is None or not position.counts.total:
+            outlooks[plan] = None
+        # An upgrade edits no roll-up of a plan that was merged before it.
+        elif plan in stored or STAGE_BY_CONDITION[position.condition] is not PlanStage.MERGED:
+            turns = select_turns(position, finder.list_turns_with_proposal(plan))
+            # Soon after a start, the runners may just not have called yet.
+            if not (live.is_starting and any(turn.cause is TurnCause.CATCHING_UP for turn in turns)):
+                outlooks[plan] = PlanOutlook(position, turns)
+    return outlooks

@@ -1,0 +1,65 @@
+"""Declares the commands, rules, folds, writes and workers that the drafts feature adds to the core."""
+
+from bot.features.plans.drafts import proposal_editing, proposal_notes
+from bot.features.plans.drafts.commands import COMMAND_SPECS
+from bot.features.plans.drafts.draft_history import TRACE
+from bot.features.plans.drafts.events import EVENTS
+from bot.features.plans.drafts.folds import FOLDS, RECEIPTS
+from bot.features.plans.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
+from bot.features.plans.drafts.handlers import COMMAND_HANDLERS, REVERSALS
+from bot.features.plans.drafts.log_descriptions import LOG_DESCRIPTIONS
+from bot.features.plans.drafts.needs import NEEDS
+from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
+from bot.features.plans.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
+from bot.features.plans.drafts.rule import decide_draft_inbound
+from bot.features.plans.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
+from bot.features.plans.drafts.texts import MESSAGE_RENDERERS, explain_drafts
+from bot.features.plans.drafts.watchers.master_watcher import MasterWatcher
+from bot.features.plans.drafts.watchers.proposal_watcher import ProposalWatcher
+from bot.features.plans.drafts.watchers.section_updater import SectionUpdater
+from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
+from bot.features.plans.drafts.write import MAINTAINED_ASPECTS, WRITES
+from bot.features.plans.drafts.writers import draft_runner, earlier_answer, theory_runner
+from bot.features.plans.drafts.writers.findings_writer import FindingsWriter
+from bot.features.plans.drafts.writers.papers_writer import PapersWriter
+from bot.orchestrator.feature import Extension, Feature
+
+DRAFTS = Feature(
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
+    folds=(*FOLDS, draft_runner.FOLD),
+    tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, *SECTION_TABLES.values()),
+    message_renderers=MESSAGE_RENDERERS,
+    receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
+    write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
+    maintained_aspects=MAINTAINED_ASPECTS,
+    log_descriptions=(
+        *LOG_DESCRIPTIONS,
+        *draft_runner.LOG_DESCRIPTIONS,
+        *proposal_editing.LOG_DESCRIPTIONS,
+        *proposal_notes.LOG_DESCRIPTIONS,
+    ),
+    item_explainers=(explain_drafts,),
+    undo_handlers=REVERSALS,
+    history_tracers=(TRACE,),
+    rules=(
+        decide_draft_inbound,
+        draft_runner.decide_cost_booking,
+        proposal_editing.decide_submitted_edit,
+        proposal_notes.decide_due_note,
+    ),
+    final_rules=(refresh_affected_sections, close_ended_proposals),
+    decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS),
+    workers=(
+        draft_runner.DraftRunner,
+        theory_runner.TheoryRunner,
+        FindingsWriter,
+        PapersWriter,
+        ProposalWatcher,
+        SectionUpdater,
+        SessionWatcher,
+        MasterWatcher,
+    ),
+    event_sources=EVENTS,
+    extensions=(Extension(PURPOSES, *SECTION_DEFINITIONS),),
+)

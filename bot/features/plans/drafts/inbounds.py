@@ -1,0 +1,173 @@
+"""Defines the inbounds that the drafts feature creates itself: a crew's steps and its report, reactions, and timers."""
+
+from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
+from bot.features.plans.drafts.facts import Cited, QuotedSession, StatusMark
+from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, ModelUsage
+from bot.record.inbound import Actor, CrewOutputInbound, FeatureInbound
+from bot.record.kind import kind
+
+LOOKUPS_STEP = "lookups"
+"""The name of the step in which ecos records which files the planner of a split read."""
+VERIFIER_STEP = "verifier"
+"""The name of the last step of a split, which ecos takes itself."""
+COMPARISON_STEP = "comparison"
+"""The name of the step in which ecos records the pairs and sentences that a comparison of plan and work shows."""
+BRIEF_STEP = "brief"
+"""The name of the first step of a draft, which stores the brief for the crew."""
+
+
+@kind("crew-stepped")
+class CrewStepped(CrewOutputInbound):
+    """Reports that an agent of a crew has answered. The first step of a draft is the brief itself."""
+
+    draft: DraftId
+    item: IssueId
+    step: str
+    """The name of the agent that answered, or of a step that ecos took itself."""
+    answer: TextId
+    """The text of the answer."""
+    spent: ModelUsage = ModelUsage()
+    """What the step cost. It replaces the amount that was ``booked`` for the step."""
+    stands: tuple[Cited, ...] = ()
+    """The items in the brief, with their stamps."""
+    booked: ModelUsage = ModelUsage()
+
+    @property
+    def items_whose_texts_crew_gets(self) -> tuple[IssueId, ...] | None:
+        return tuple(cited.item for cited in self.stands if cited.stamp) if self.stands else None
+
+
+@kind("crew-reported")
+class CrewReported(CrewOutputInbound):
+    """Reports that a crew is done with a draft, with its text or with the reason why there is none."""
+
+    draft: DraftId
+    item: IssueId
+    engine: DraftAuthorKind
+    report: TextId | None
+    """What a crew wrote. Only old logs have this."""
+    body: TextId | None
+    """The section as it will be shown, or None if there is no draft."""
+    cites: tuple[IssueId, ...] = ()
+    """The items that the draft depends on."""
+    dropped: int = 0
+    """How many of the crew's sentences were left out. Only old logs have this."""
+    trouble: str | None = None
+    """The reason why no crew wrote the draft, or why there is no draft, in words for the operator."""
+    fault: CrewFault | None = None
+    """The same reason as ``trouble``, in a form that everybody may see."""
+    closes_plan: bool = False
+    """Whether a split found no work in a master issue that was opened only for it."""
+    issue_count: int = 0
+    """The number of issues of a split that is refused because one proposal cannot hold them."""
+    choice_problem: str = ""
+    """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
+    choice_position: int = 0
+    """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
+
+
+@kind("draft-lapsed")
+class DraftLapsed(FeatureInbound):
+    """Reports that a draft was neither approved nor rejected in time."""
+
+    draft: DraftId
+    item: IssueId
+
+
+@kind("proposal-found-closed")
+class ProposalFoundClosed(FeatureInbound):
+    """Reports that a proposal on GitHub says that its draft has ended, although the log does not, as after a
+    restore.
+    """
+
+    draft: DraftId
+    item: IssueId
+
+
+@kind("section-due")
+class SectionDue(FeatureInbound):
+    """Reports that something which the section of ``item`` depends on has changed, so the section needs an update."""
+
+    item: IssueId
+
+
+@kind("draft-judged")
+class DraftJudged(FeatureInbound):
+    """Reports that somebody reacted to a proposal with 👍 or 👎. It is found by polling, since reactions send
+    no webhook.
+    """
+
+    draft: DraftId
+    item: IssueId
+    by: Actor
+    approves: bool
+    at: Instant
+    """The time of the reaction, by GitHub's clock."""
+
+
+@kind("findings-due")
+class FindingsDue(FeatureInbound):
+    """Reports that a session of ``item`` is closed, so its findings can be proposed."""
+
+    item: IssueId
+
+
+@kind("notes-read")
+class NotesRead(FeatureInbound):
+    """Reports that the notes of an item's sessions were read for a draft of findings."""
+
+    draft: DraftId
+    item: IssueId
+    body: TextId | None
+    """The section of findings as it will be shown, or None if there is nothing new."""
+    quotes: tuple[QuotedSession, ...] = ()
+    extends: DraftId | None = None
+    """The approved draft whose section this one repeats."""
+    unheard: int = 0
+    """The number of replicas that may have more notes."""
+
+
+@kind("draft-outdated")
+class DraftOutdated(FeatureInbound):
+    """Reports that something which a draft quotes is gone, or has changed."""
+
+    draft: DraftId
+    item: IssueId
+
+
+@kind("masters-seen")
+class MastersSeen(FeatureInbound):
+    """Reports changes in the status of the master issues that are linked to ``item``."""
+
+    item: IssueId
+    marks: tuple[StatusMark, ...]
+    news: bool = False
+    """Whether the changes need a new draft that reports them."""
+    draft: DraftId | None = None
+    """The draft that reports the changes, if there is one already."""
+
+
+def make_step_cause(draft: DraftId, step: str) -> str:
+    """Return the cause under which a step of ``draft`` is logged."""
+    return f"crew:{draft}:{step}"
+
+
+def make_report_cause(draft: DraftId) -> str:
+    """Return the cause under which the final report of ``draft`` is logged."""
+    return f"crew:{draft}:report"
+
+
+DraftReport = CrewReported | NotesRead | BibliographyPapersChecked
+"""The inbounds with which a writer delivers a finished draft."""
+InboundAboutDraft = (
+    CrewStepped
+    | CrewReported
+    | NotesRead
+    | DraftJudged
+    | DraftLapsed
+    | DraftOutdated
+    | BibliographyPapersChecked
+    | ProposalFoundClosed
+)
+"""The inbounds that concern one existing draft."""
+DraftInbound = InboundAboutDraft | SectionDue | FindingsDue | MastersSeen

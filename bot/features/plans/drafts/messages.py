@@ -1,0 +1,133 @@
+"""Defines the messages about drafts. ``texts.py`` renders them, except that splits render ``WishNeedsModel``."""
+
+from typing import ClassVar
+
+from bot.basics.vocabulary import DraftId, IssueId
+from bot.features.plans.drafts.facts import DraftEndReason
+from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftPurpose
+from bot.record.kind import kind
+from bot.record.message import Message
+
+
+@kind("drafting-confirmed")
+class DraftingConfirmed(Message):
+    """Confirms that a draft was requested, and says that it will be proposed in the thread of ``item``."""
+
+    item: IssueId
+    draft: DraftId
+    auto: bool = False
+
+
+@kind("draft-proposed")
+class DraftProposed(Message):
+    """Shows a draft and asks for its approval."""
+
+    waits: ClassVar[bool] = True
+
+    draft: DraftId
+
+
+@kind("draft-failed")
+class DraftFailed(Message):
+    """Says that a requested draft could not be written."""
+
+    failed: ClassVar[bool] = True
+
+    draft: DraftId
+    trouble: str = ""
+    """The reason in words. Only logs of earlier versions have this."""
+    fault: CrewFault | None = None
+    """The reason why there is no draft."""
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+    issue_count: int = 0
+    """The number of issues of a split that is refused because one proposal cannot hold them."""
+    choice_problem: str = ""
+    """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
+    choice_position: int = 0
+    """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
+
+
+@kind("draft-settled")
+class DraftSettled(Message):
+    """Says that a draft was approved, or how else it ended."""
+
+    item: IssueId
+    draft: DraftId
+    ending: DraftEndReason | None = None
+    """How the draft ended. None means that it was approved, and that its text goes into the body of ``item``."""
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+    changed: tuple[IssueId, ...] = ()
+    """The items whose change has made the draft out of date."""
+    linked: tuple[IssueId, ...] = ()
+    """The work whose new link has made the draft out of date."""
+
+    @property
+    def failed(self) -> bool:  # type: ignore[override]
+        """Whether the approval was refused."""
+        return self.ending is DraftEndReason.STALE
+
+
+@kind("drafts-shown")
+class DraftsShown(Message):
+    """Lists the open drafts of ``item``, or of all items on the terminal, and the sections that are kept up to date."""
+
+    item: IssueId | None = None
+
+
+@kind("section-removed")
+class SectionRemoved(Message):
+    """Says that ecos removes its section from ``item``, unless somebody edited it."""
+
+    item: IssueId
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+
+
+@kind("auto-update-ended")
+class AutoUpdateEnded(Message):
+    """Says that the section of ``item`` is no longer updated automatically."""
+
+    item: IssueId
+    lost: str | None = None
+    """The login of the person who asked for the updates, if they end because that person lost the right to ask."""
+    news: bool = True
+    """False if there were no automatic updates to stop."""
+    edited: bool = False
+    """Whether the updates end because a person edited the section."""
+
+
+@kind("auto-update-refused")
+class AutoUpdateRefused(Message):
+    """Says that this kind of section cannot be updated automatically, since each change of it needs approval."""
+
+    failed: ClassVar[bool] = True
+
+    purpose: DraftPurpose
+
+
+@kind("no-bibliography")
+class NoBibliography(Message):
+    """Says why a check of references led to no proposal."""
+
+    outcome: BibliographyCheckOutcome
+
+
+@kind("no-findings")
+class NoFindings(Message):
+    """Says that the sessions have no new findings to propose."""
+
+    unheard: int = 0
+    """The number of replicas that may have more notes."""
+
+
+@kind("split-wish-needs-model")
+class WishNeedsModel(Message):
+    """Says that no model could read the words after `/ecos split`. An open proposal stays."""
+
+    failed: ClassVar[bool] = True
+
+
+@kind("together-needs-split")
+class TogetherNeedsSplit(Message):
+    """Says that only the approval of a split can choose a joint run."""
+
+    failed: ClassVar[bool] = True

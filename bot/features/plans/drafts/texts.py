@@ -1,0 +1,289 @@
+"""Renders the messages about drafts that ecos writes in threads."""
+
+import re
+from collections.abc import Iterator, Sequence
+
+from bot.basics.vocabulary import DraftId, IssueId, Language, Visibility
+from bot.crews.proposal import MAX_PROPOSED_ISSUES
+from bot.features.plans.drafts.messages import (
+    AutoUpdateEnded,
+    AutoUpdateRefused,
+    DraftFailed,
+    DraftingConfirmed,
+    DraftProposed,
+    DraftSettled,
+    DraftsShown,
+    NoBibliography,
+    NoFindings,
+    SectionRemoved,
+    TogetherNeedsSplit,
+)
+from bot.features.plans.drafts.research import bibliography
+from bot.features.plans.drafts.session_quotes import are_quotes_outdated
+from bot.features.plans.drafts.table import (
+    AGENT_STAGES,
+    LINK_THEORY_SECTIONS,
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    Draft,
+    DraftStage,
+    compute_draft_progress,
+    is_section_edited_by_person,
+)
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.mention import render_mention
+from bot.record.draft import MAX_CHOSEN_REPOSITORIES, CrewFault, DraftPurpose
+from bot.text.section import set_section
+from bot.text.templates import Markdown, MessageTemplates
+from bot.work.joint import find_other_joint_plan, runs_together_by_default
+
+TEXTS = MessageTemplates(__file__)
+
+MAX_NAMED_CHANGES = 5
+DRAFT_SECTION = "draft"
+"""The name of the section of a proposal's comment that contains the draft."""
+
+
+def _render_drafting_confirmed(message: DraftingConfirmed, audience: Audience) -> str:
+    name = audience.render_item_link(message.item)
+    return TEXTS[audience.language].drafting(draft=message.draft, name=name, auto=message.auto)
+
+
+def _render_proposal(message: DraftProposed, audience: Audience) -> str:
+    """Render a proposal: the draft between markers, so that an edit of it can be read back, and how to approve it."""
+    draft_id = message.draft
+    texts = TEXTS[audience.language]
+    draft = OPEN_DRAFTS.of(audience.state).get(draft_id)
+    body = audience.words(draft.body) if draft is not None and draft.body is not None else None
+    cited_repos = {source.item.repo for source in draft.cites} if draft is not None else set()
+    if draft is None or body is None or not all(map(audience.can_name_repo, cited_repos)):
+        return texts.withdrawn(draft=draft_id)
+    if are_quotes_outdated(draft, audience.state, audience.words):
+        return texts.withdrawn(draft=draft_id)
+    audience.named.update(cited_repos)
+    instructions = texts.judge(
+        draft=draft_id,
+        name=audience.render_item_link(draft.item),
+        auto=draft.auto,
+        replaces=is_section_edited_by_person(draft.item, draft.purpose, audience.state),
+        extends=draft.extends is not None,
+        edits=draft.purpose is DraftPurpose.LINES,
+    )
+    # The provider's or model's own words about a fault are for the operator only.
+    fault_note = draft.fault and texts.template_used(
+        why=texts.why_failed(fault=draft.fault.value), has_details=draft.fault is not CrewFault.ABSENT
+    )
+    if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
+        fault_note = None
+        instructions = texts.judge_split(
+            draft=draft_id,
+            name=audience.render_item_link(draft.item),
+            has_boxes=has_checkboxes(body),
+            how_it_runs=_describe_run(draft.item, audience),
+        )
+        instructions = Markdown(f"{render_mention(draft.item, audience.state)} {instructions}".lstrip())
+    if draft.is_master_issue_update:
+        instructions = Markdown(f"{texts.why_update()} {instructions}")
+    return (
+        f"{set_section('', DRAFT_SECTION, body)}\n\n---\n"
+        f"<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
+    )
+
+
+def _describe_run(plan: IssueId, audience: Audience) -> Markdown:
+    """Say whether the issues of ``plan`` will run together after a plain approval, and how to choose otherwise."""
+    texts = TEXTS[audience.language]
+    if runs_together_by_default(plan, audience.work):
+        return texts.runs_together()
+    if other_plan := find_other_joint_plan(plan, audience.work):
+        is_visible = audience.can_see_item(other_plan)
+        return texts.runs_with(name=audience.render_item_link(other_plan)) if is_visible else Markdown()
+    return texts.runs_apart()
+
+
+def has_checkboxes(proposal: str) -> bool:
+    """Return whether the proposal of a split has anything to approve. Each of its issues and dependencies has
+    a checkbox.
+    """
+    return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
+
+
+def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
+    """Return whether ``proposal`` has anything to approve. Only a split can have nothing."""
+    return purpose is not DraftPurpose.SPLIT or has_checkboxes(proposal)
+
+
+def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    if message.ending is None:
+        return texts.approved(draft=message.draft, purpose=message.purpose.value)
+    changes = texts.changes(
+        is_edited=message.item in message.changed,
+        changed=_render_visible_names([item for item in message.changed if item != message.item], audience),
+        linked=_render_visible_names(message.linked, audience),
+    )
+    return texts.ended(draft=message.draft, ending=message.ending.value, purpose=message.purpose.value, changes=changes)
+
+
+def _render_visible_names(items: Sequence[IssueId], audience: Audience) -> list[Markdown]:
+    """Render the first of ``items`` that still exist for the audience, with their states, and count the others."""
+    texts = TEXTS[audience.language]
+    names = [
+        texts.name_with_state(name=audience.render_item_link(item), state=state.value)
+        for item in items
+        if audience.can_see_item(item) and (state := audience.get_item_state(item))
+    ]
+    rest = names[MAX_NAMED_CHANGES:]
+    return [*names[:MAX_NAMED_CHANGES], texts.other_work(count=len(rest))] if len(rest) > 1 else names
+
+
+def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
+    """Render the open drafts and the automatically updated sections of this thread, or of all items on the terminal."""
+    state = audience.state
+    texts = TEXTS[audience.language]
+    rows = [
+        texts.draft_row(
+            draft=draft_id,
+            name=audience.render_item_link(draft.item),
+            purpose=draft.purpose.value,
+            progress=_render_progress(draft, audience),
+            address=_build_proposal_url(draft, audience),
+        )
+        for draft_id, draft in _list_drafts_oldest_first(audience)
+        if message.item in (None, draft.item) and audience.can_see_item(draft.item)
+    ]
+    rows += [
+        texts.section_row(name=audience.render_item_link(item), login=section.auto.login)
+        for item, section in sorted(LINK_THEORY_SECTIONS.of(state).items())
+        if section.auto is not None and message.item in (None, item) and audience.can_see_item(item)
+    ]
+    return texts.drafts(rows=rows)
+
+
+def _build_proposal_url(draft: Draft, audience: Audience) -> Markdown:
+    """Return the URL of the draft's proposal for the terminal. It is empty in a thread, or if nothing is posted yet."""
+    if draft.comment is None or audience.where is not None:
+        return Markdown("")
+    repo = audience.state.repositories[draft.item.repo].snapshot.name
+    page = f"{audience.pages}/{repo}/issues/{draft.item.number}"
+    return Markdown(f"{page}#issuecomment-{draft.comment}")
+
+
+def _list_drafts_oldest_first(audience: Audience) -> list[tuple[DraftId, Draft]]:
+    return sorted(OPEN_DRAFTS.of(audience.state).items(), key=lambda id_and_draft: id_and_draft[1].at)
+
+
+def _render_progress(draft: Draft, audience: Audience) -> Markdown:
+    """Say whether ``draft`` awaits a person's decision or is still being written."""
+    texts = TEXTS[audience.language]
+    if draft.body is not None:
+        proposal = audience.words(draft.body)
+        can_approve = proposal is None or can_be_approved(draft.purpose, proposal)
+        return texts.awaiting() if can_approve else texts.awaiting_rejection()
+    activity = describe_activity(draft, audience.language)
+    return texts.being_written(steps=len(draft.steps), activity=activity)
+
+
+def describe_activity(draft: Draft, language: Language) -> Markdown:
+    """Say what the crew of ``draft`` is doing. The text is empty until the crew has asked a model."""
+    progress = compute_draft_progress(draft)
+    if progress.stage is DraftStage.STARTING:
+        return Markdown("")
+    if progress.stage in AGENT_STAGES:
+        return TEXTS[language].agent_activity(stage=progress.stage.value)
+    return TEXTS[language].activity(stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals)
+
+
+def _render_auto_update_ended(ended: AutoUpdateEnded, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    if not ended.news:
+        return texts.no_auto_update()
+    name = audience.render_item_link(ended.item)
+    return texts.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
+
+
+def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
+    return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
+
+
+def explain_crew_fault(fault: CrewFault) -> Markdown:
+    """Explain the cause of ``fault`` and what to do about it, in English for the terminal."""
+    return TEXTS[Language.ENGLISH].why_failed(fault=fault.value)
+
+
+def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    if message.choice_problem:
+        is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+        return texts.choice_refused(
+            problem=message.choice_problem,
+            position=message.choice_position,
+            most=MAX_CHOSEN_REPOSITORIES,
+            is_public=is_public,
+        )
+    reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
+    if message.issue_count:
+        reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
+    return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)
+
+
+def _explain_section_origin(item: IssueId, purpose: DraftPurpose, audience: Audience) -> Iterator[str]:
+    """Yield a sentence on who requested, wrote and approved the section of ``item``, if the audience may see it."""
+    section = SECTION_TABLES[purpose].of(audience.state).get(item)
+    texts = TEXTS[audience.language]
+    if section is not None and all(map(audience.can_name_repo, section.names)):
+        audience.named.update(section.names)
+        requester = section.asked
+        approver = section.approved if section.by_hand else None
+        yield texts.section_origin(
+            purpose=purpose.value,
+            draft=section.draft,
+            asked=requester.login if requester else "",
+            asked_right=requester.right.name.lower() if requester else "",
+            author=section.engine.value if section.engine else "",
+            approved=approver.login if approver else "",
+            approved_right=approver.right.name.lower() if approver else "",
+            auto=section.auto.login if section.auto else "",
+        )
+
+
+def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
+    """Yield sentences that say where the sections of ``item`` come from, and which of its drafts are open."""
+    texts = TEXTS[audience.language]
+    for purpose in SECTION_TABLES:
+        yield from _explain_section_origin(item, purpose, audience)
+    for draft_id, draft in _list_drafts_oldest_first(audience):
+        if draft.item == item and draft.is_master_issue_update:
+            yield texts.update_origin(draft=draft_id, progress=_render_progress(draft, audience))
+        elif draft.item == item and draft.unasked:
+            yield texts.closed_origin(draft=draft_id, by=draft.by.login, progress=_render_progress(draft, audience))
+        elif draft.item == item:
+            yield texts.draft_origin(
+                draft=draft_id,
+                login=draft.by.login,
+                right=draft.by.right.name.lower(),
+                progress=_render_progress(draft, audience),
+            )
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(DraftingConfirmed, _render_drafting_confirmed),
+    MessageRenderer(DraftProposed, _render_proposal),
+    MessageRenderer(DraftFailed, _render_draft_failed),
+    MessageRenderer(DraftSettled, _render_draft_settled),
+    MessageRenderer(NoFindings, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)),
+    MessageRenderer(
+        AutoUpdateRefused,
+        lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),
+    ),
+    MessageRenderer(TogetherNeedsSplit, lambda _, audience: TEXTS[audience.language].together_needs_split()),
+    MessageRenderer(NoBibliography, _render_no_bibliography),
+    MessageRenderer(DraftsShown, _render_draft_list),
+    MessageRenderer(AutoUpdateEnded, _render_auto_update_ended),
+    MessageRenderer(
+        SectionRemoved,
+        lambda message, audience: TEXTS[audience.language].section_removed(
+            name=audience.render_item_link(message.item), purpose=message.purpose.value
+        ),
+    ),
+)

@@ -1,0 +1,347 @@
+"""Runs the crews: from the request for a draft to the text that a person approves or rejects.
+
+It stores nothing: brief and steps are in the log before the next step is taken. So the next leader continues where this
+one stopped, and nothing is generated twice. The cost of each model call is booked in the log before the call. A step
+replaces its bookings by the real cost; if the crew fails or dies, they stay.
+"""
+
+import dataclasses
+from collections.abc import Awaitable, Callable
+from typing import ClassVar
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
+from bot.crews import strict_json
+from bot.crews.brief import Brief
+from bot.crews.port import Finished, Job, Reservation, Step
+from bot.crews.proposal import LookupQuestion
+from bot.crews.sentences import check_crew_result
+from bot.crews.settings import UNBOUNDED
+from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
+from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
+from bot.features.plans.drafts.stamps import stamp_items
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
+from bot.features.plans.drafts.writers import master_progress
+from bot.features.plans.drafts.writers.briefing import build_brief
+from bot.features.plans.drafts.writers.draft_writer import DraftWriter, NoDraft
+from bot.features.plans.drafts.writers.reports import REPORT_CLASSES
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
+from bot.record.fact import Fact
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.payload import Received
+from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
+from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+
+FAULTS_OF_ABSENCE = (CrewFault.LATE, CrewFault.TIMEOUT, CrewFault.UNREACHABLE)
+"""The faults that a sleep of the machine or a lost network can cause."""
+
+
+@kind("crew-booked")
+class CrewBooked(FeatureInbound):
+    """Reports an upper bound for the cost of a crew's model calls since its last step."""
+
+    draft: DraftId
+    item: IssueId
+    spent: ModelUsage
+    """The most that those calls cost."""
+    booked: ModelUsage
+    """What was booked for those calls before. ``spent`` replaces it."""
+
+
+@kind("cost-booked")
+class CostBooked(Fact):
+    """Records an upper bound for the cost of a crew's model calls. The fields mean the same as in ``CrewBooked``."""
+
+    draft: DraftId
+    spent: ModelUsage
+    booked: ModelUsage
+
+
+def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
+    """Book the cost that a crew reported. It counts against the day's budget even if the draft has ended meanwhile."""
+    if not isinstance(inbound, CrewBooked):
+        return EMPTY_DECISION
+    return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
+
+
+def _fold_cost_booking(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is not None:
+        spent = draft.spent.subtract(fact.booked) + fact.spent
+        OPEN_DRAFTS.put(branch, fact.draft, replace(draft, spent=spent), index)
+    record_model_usage(branch, fact.spent, fact.booked, now)
+
+
+def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
+    cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
+    return f"draft {booking.draft}: {cost} are booked for its next step"
+
+
+FOLD = FactFold(CostBooked, _fold_cost_booking)
+LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescription(CostBooked, _describe_booking))
+
+
+class DraftRunner(DraftWriter):
+    """The worker that writes the drafts that need a crew, within the budgets of the draft and of the day.
+
+    It writes the sections that report on work. Subclasses write the drafts of other purposes.
+    """
+
+    purpose = DraftPurpose.SUMMARY
+    further_purposes: ClassVar[tuple[DraftPurpose, ...]] = (DraftPurpose.UPDATES, DraftPurpose.CHANGELOG)
+    """The purposes that the runner writes besides ``purpose``."""
+    persistent = True
+
+    def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._reserved_budgets = context.reserved_model_budgets
+        """What each draft may use of the day's budget. All runners share this."""
+        self._bookings: dict[DraftId, tuple[int, ModelUsage]] = {}
+        """For each draft, the day and the amount that its current crew run has booked since the last step."""
+
+    def _handles_purpose(self, purpose: DraftPurpose) -> bool:
+        return purpose in (self.purpose, *self.further_purposes)
+
+    async def _write_or_end_draft(self, name: DraftId) -> None:
+        try:
+            await super()._write_or_end_draft(name)
+        finally:
+            self._release_budget(name)
+
+    async def _write_draft(self, name: DraftId) -> None:
+        """Brief a crew, make a text from its findings, and report it. Each step is logged before the next one
+        is taken.
+        """
+        draft = self._get_unwritten_draft(name)
+        if draft is not None and not draft.steps:
+            await self._log_brief(name, draft)
+        finished = await self._match_plan_with_work(name)
+        draft, crew_brief = self._require_draft_and_brief(name)
+        markdown, cites = self._render_draft(draft, crew_brief, finished)
+        body = self._make_stored_text(markdown, draft.item)
+        report = CrewReported(
+            name,
+            draft.item,
+            finished.engine,
+            report=None,
+            body=body.id,
+            cites=cites,
+            trouble=finished.trouble,
+            fault=finished.fault,
+        )
+        await self._log_report(report, (body,))
+
+    async def _match_plan_with_work(self, name: DraftId) -> Finished:
+        """Return the pairs and sentences that the draft shows."""
+        finished = await self._run_crew(name)
+        return check_crew_result(finished, self._require_draft_and_brief(name)[1])
+
+    def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
+        """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
+        propose.
+        """
+        report = REPORT_CLASSES[draft.purpose](draft, self._build_audience(draft.item))
+        text = report.render(crew_brief, finished, self._context.now)
+        if text is None:
+            raise NoDraft(CrewFault.EMPTY)
+        return text, tuple(sorted(report.cited_items))
+
+    async def _assign_news_to_draft(self, name: DraftId, item: IssueId) -> None:
+        """Log that this update, which a person asked for, covers the waiting changes of linked master issues.
+
+        That keeps those changes from being proposed a second time.
+        """
+        context = self._context
+        cause = f"crew:{name}:news"
+        current_marks = master_progress.list_current_marks(item, self._build_audience(item))
+        _, news = master_progress.diff_marks(get_seen_marks(item, context.state), current_marks)
+        await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
+        await context.wait_for_decision(cause)
+
+    async def _log_brief(self, name: DraftId, draft: Draft) -> None:
+        """Build the brief for the crew, and write it to the log."""
+        context = self._context
+        item = draft.item
+        if draft.purpose is DraftPurpose.UPDATES and not draft.unasked:
+            await self._assign_news_to_draft(name, item)
+            draft = self._get_unwritten_draft(name) or draft
+        app = self._gather_dependencies.app or context.state.app
+        audience = self._build_audience(item)
+        report = REPORT_CLASSES[draft.purpose](draft, audience) if draft.purpose in REPORT_CLASSES else None
+        subjects = [other for other in dict.fromkeys(report.list_subjects()) if other != item] if report else None
+        crew_brief = build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
+        if crew_brief is None:
+            raise NoDraft(CrewFault.NO_PLAN)
+        if report and draft.purpose in PURPOSES_WITH_SENTENCES:
+            crew_brief = report.add_statuses(crew_brief)
+        item_stamps = stamp_items((item, *(fact.item for fact in crew_brief.work)), item, context.state)
+        await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
+
+    async def _log_own_step(
+        self,
+        name: DraftId,
+        item: IssueId,
+        step: str,
+        words: str,
+        stands: tuple[Cited, ...],
+        *,
+        comment: CommentId = CREW_COMMENT_ID,
+    ) -> None:
+        """Log a step of a draft that ecos takes itself, without a model, and wait until it is decided."""
+        text = self._make_stored_text(words, item, comment)
+        cause = make_step_cause(name, step)
+        stepped = CrewStepped(name, item, step, text.id, stands=stands)
+        await self._context.propose(Received(stepped), cause, (text,))
+        await self._context.wait_for_decision(cause)
+
+    async def _run_crew(self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None = None) -> Finished:
+        """Run a crew and return its result. If a sleep breaks the run, go on afterwards with the rest of its budget.
+
+        ``ask`` answers the crew's tool calls.
+        """
+        context = self._context
+        while True:
+            awake_since = context.freshness.since
+            finished = await self._run_remaining_steps(name, ask)
+            if finished.fault not in FAULTS_OF_ABSENCE or context.freshness.since == awake_since:
+                return finished
+            self._release_budget(name)
+            # The network returns some time after the machine wakes, and polling shows when.
+            while context.contact.is_polling_only and (
+                context.contact.is_offline or context.freshness.find_end_of_hold()
+            ):
+                await context.scheduler.sleep_until(context.compute_next_poll_time())
+
+    async def _run_remaining_steps(
+        self, name: DraftId, ask: Callable[[LookupQuestion], Awaitable[str]] | None
+    ) -> Finished:
+        """Run a crew, continuing after the steps that are in the log, and return its result."""
+        draft, crew_brief = self._require_draft_and_brief(name)
+        has_question = crew_brief.work and (crew_brief.theory or draft.purpose in PURPOSES_WITH_SENTENCES)
+        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not has_question:
+            return Finished((), DraftAuthorKind.TEMPLATE)
+        logged_steps = tuple(
+            Step(step, words) for step, text in draft.steps[1:] if (words := self._context.words(text)) is not None
+        )
+        allowance = self._compute_allowance(draft)
+        self._reserved_budgets[name] = allowance
+        step_tasks: list[Awaitable[None]] = []
+
+        def on_step(step: Step) -> None:
+            logged = self._log_agent_step(name, step, self._replace_booking(name, ModelUsage()))
+            step_tasks.append(self._context.scheduler.start(logged, persistent=True))
+
+        def book_cost(spent: ModelUsage) -> Awaitable[None]:
+            booking = CrewBooked(name, draft.item, spent, self._replace_booking(name, spent))
+            return self._context.scheduler.start(self._log_booking(booking), persistent=True)
+
+        reservation = Reservation(lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name))
+        job = Job(
+            draft=name,
+            brief=crew_brief,
+            done=logged_steps,
+            allowance=allowance,
+            automatic=draft.anew or draft.unasked,
+            reservation=reservation,
+            book=book_cost,
+        )
+        job = dataclasses.replace(job, ask=ask) if ask else job
+        finished = await self._context.crews.run(job, on_step)
+        for step in step_tasks:
+            await step
+        # steps from before a restart may be another model's
+        return dataclasses.replace(finished, model="") if logged_steps else finished
+
+    def _release_budget(self, name: DraftId) -> None:
+        """Give back what is reserved for the draft's crew run. Its bookings stay spent."""
+        self._reserved_budgets.pop(name, None)
+        self._bookings.pop(name, None)
+
+    def _renew_budget(self, name: DraftId) -> ModelUsage | None:
+        """Reserve a budget for a new crew run of the draft."""
+        draft = self._get_unwritten_draft(name)
+        self._release_budget(name)
+        if draft is not None and self._load_brief(draft) is not None:
+            self._reserved_budgets[name] = self._compute_allowance(draft)
+        return self._reserved_budgets.get(name)
+
+    def _replace_booking(self, name: DraftId, spent: ModelUsage) -> ModelUsage:
+        """Store a draft's new cost booking, and return the one that it replaces. That of an earlier day is
+        not replaced.
+        """
+        today = self._context.now // DAY
+        day, previous_booking = self._bookings.get(name, (today, ModelUsage()))
+        self._bookings[name] = today, spent
+        return previous_booking if day == today else ModelUsage()
+
+    async def _log_booking(self, booking: CrewBooked) -> None:
+        cause = f"crew:{booking.draft}:cost-{self._gather_dependencies.salt().hex()}"
+        await self._context.propose(Received(booking), cause)
+        await self._context.wait_for_decision(cause)
+
+    async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
+        """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
+        draft = self._get_unwritten_draft(name)
+        if draft is not None:
+            is_brief_valid = self._load_brief(draft) is not None
+            answer = self._make_stored_text(step.answer if is_brief_valid else "", draft.item, CREW_COMMENT_ID)
+            stepped = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
+            await self._context.propose(Received(stepped), make_step_cause(name, step.name), (answer,))
+
+    def _require_draft_and_brief(self, name: DraftId) -> tuple[Draft, Brief]:
+        """Return the draft and its brief. Raise ``NoDraft`` if the draft has ended or the brief may no longer
+        be shown.
+        """
+        draft = self._get_unwritten_draft(name)
+        crew_brief = self._load_brief(draft) if draft is not None else None
+        if draft is None or crew_brief is None:
+            raise NoDraft(CrewFault.UNGROUNDED)
+        return draft, crew_brief
+
+    def _load_brief(self, draft: Draft) -> Brief | None:
+        """Return the logged brief of ``draft``, or ``None`` if it cannot be used.
+
+        That is so if it is erased or in another version's format, or if something that it names is gone or
+        hidden.
+        """
+        words = self._context.words(draft.steps[0][1]) if draft.steps else None
+        try:
+            crew_brief = strict_json.parse_brief(words) if words is not None else None
+        except strict_json.MalformedJson:
+            return None
+        audience = self._build_audience(draft.item)
+        is_valid = all(
+            audience.can_see_item(cited.item) and (cited.item in audience.state.items or not cited.stamp)
+            for cited in draft.stands
+        )
+        return crew_brief if is_valid else None
+
+    def _compute_allowance(self, draft: Draft) -> ModelUsage:
+        """Return what ``draft`` may still spend: the smaller of what is left of its own budget and of the day's.
+
+        What is reserved for other drafts is subtracted from the day's budget.
+        """
+        limits = self._context.limits
+        used_today = get_model_usage_today(self._context.state, self._context.now)
+        for reserved in self._reserved_budgets.values():
+            used_today += reserved
+        left_today = limits.day.subtract(used_today)
+        if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
+            left_today = ModelUsage(left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED)
+        run_limit = limits.run
+        if draft.purpose is DraftPurpose.SPLIT:
+            run_limit = limits.split_run or run_limit
+        return run_limit.subtract(draft.spent).cap_at(left_today)
+
+    def _make_stored_text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
+        """Wrap ``words`` as a salted text for the side table, placed at ``item``."""
+        return make_salted_text(words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment))

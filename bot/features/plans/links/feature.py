@@ -1,0 +1,26 @@
+"""Declares the feature that links items by command."""
+
+from bot.features.plans.links import order
+from bot.features.plans.links.commands import COMMAND_SPECS
+from bot.features.plans.links.events import EVENTS
+from bot.features.plans.links.handlers import COMMAND_HANDLERS, LINK_CALL_DESCRIPTION, NEEDS, decide_link_call
+from bot.features.plans.links.rereading import NamedEarly
+from bot.features.plans.links.texts import MESSAGE_RENDERERS
+from bot.features.plans.links.undo import FOLDS, LAST_UNLINKS, LOG_DESCRIPTIONS, REVERSALS
+from bot.features.plans.links.upstream_watcher import Watcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
+
+LINKS = Feature(
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
+    folds=(*FOLDS, order.FOLD),
+    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS),
+    message_renderers=(*MESSAGE_RENDERERS, order.RENDERER),
+    log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, order.DESCRIPTION),
+    undo_handlers=REVERSALS,
+    rules=(decide_link_call,),
+    decision_inputs=(NEEDS,),
+    workers=(NamedEarly, Watcher),
+    event_sources=EVENTS,
+)

@@ -1,0 +1,184 @@
+"""The replies to the commands about links."""
+
+from collections.abc import Callable
+from typing import ClassVar
+
+from bot.basics.vocabulary import IssueId, Language, Relation
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.wording import (
+    render_link_command,
+    render_link_sentence,
+    render_native_relation,
+    render_unlink_command,
+)
+from bot.record.kind import kind
+from bot.record.link import Link
+from bot.record.message import Message
+from bot.state.cycles import ACYCLIC_RELATIONS, find_cycle_through_link, make_successor_function
+from bot.state.model import State
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+
+MAX_NAMED_CYCLE_ITEMS = 12
+"""The most items of a cycle that are named."""
+
+
+@kind("link-confirmed")
+class LinkConfirmed(Message):
+    """The reply that confirms that two items are linked."""
+
+    link: Link
+    news: bool = True
+    """False if the two items were linked already."""
+
+
+@kind("unlink-confirmed")
+class UnlinkConfirmed(Message):
+    """The reply that says which links were removed, and which were not."""
+
+    links: tuple[Link, ...]
+    """The links that were removed."""
+    stays: tuple[Link, ...] = ()
+    """The links that the command meant, but that somebody else made on GitHub itself."""
+    others: tuple[Link, ...] = ()
+    """All links between the two items, if the command matched none of them."""
+
+
+@kind("link-stated-elsewhere")
+class LinkStatedElsewhere(Message):
+    """The reply that says that ``/ecos undo`` leaves ``link`` in place, since another thread states it too."""
+
+    failed: ClassVar[bool] = True
+
+    link: Link
+
+
+@kind("link-again")
+class LinkAgain(Message):
+    """The reply to ``/ecos undo`` after ``/ecos unlink``, which shows how to state ``links`` again."""
+
+    failed: ClassVar[bool] = True
+
+    links: tuple[Link, ...]
+
+
+@kind("parent-refused")
+class ParentRefused(Message):
+    """The reply that says that ``link`` was not made, since it would make a pull request the parent of an issue."""
+
+    failed: ClassVar[bool] = True
+
+    link: Link
+
+
+@kind("mentions-confirmed")
+class MentionsConfirmed(Message):
+    """The reply to ``/ecos confirm``, which lists the links that are now confirmed."""
+
+    links: tuple[Link, ...]
+
+
+def _render_link_confirmed(message: LinkConfirmed, audience: Audience) -> str:
+    link = message.link
+    say = TEXTS[audience.language]
+    ends = render_link_sentence(link, audience)
+    cycle = render_cycle_notice(
+        link, audience.state, audience.can_see_item, audience.render_item_link, audience.language
+    )
+    if not message.news:
+        return say.already_linked(ends=ends, circle=cycle)
+    undo = render_unlink_command(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
+    return say.linked(ends=ends, undo=undo, circle=cycle)
+
+
+def render_cycle_notice(
+    link: Link,
+    state: State,
+    is_visible: Callable[[IssueId], bool],
+    render_name: Callable[[IssueId], Markdown],
+    language: Language = Language.ENGLISH,
+) -> Markdown:
+    """Render a sentence, with a leading space, on the cycle that ``link`` closes through visible items.
+
+    The result is empty if there is no such cycle.
+    """
+    record = state.links.get(link)
+    steps = make_successor_function(state, link.relation)
+    if link.relation not in ACYCLIC_RELATIONS or record is None or not record.is_confirmed:
+        return Markdown()
+    path = find_cycle_through_link(link, lambda item: filter(is_visible, steps(item)))
+    if path is None:
+        return Markdown()
+    names = [render_name(item) for item in path[:MAX_NAMED_CYCLE_ITEMS]]
+    if len(path) > MAX_NAMED_CYCLE_ITEMS:
+        names += [Markdown("…"), render_name(link.source)]
+    return Markdown(" ") + TEXTS[language].circle(names=Markdown(" → ").join(names))
+
+
+def _render_unlink_confirmed(message: UnlinkConfirmed, audience: Audience) -> str:
+    """Render which links were removed, which were not, and how to remove those."""
+    say = TEXTS[audience.language]
+    removed_links = tuple(link for link in message.links if link not in message.stays)
+    lines: list[str] = []
+    if removed_links:
+        records = (audience.state.links.get(link) for link in removed_links)
+        is_still_written = any(record is not None and record.proofs for record in records)
+        lines.append(say.unlinked(ends=_render_link_list(removed_links, audience), still_written=is_still_written))
+    lines += [
+        say.stays(taken=link in message.links, **_build_native_link_arguments(link, audience)) for link in message.stays
+    ]
+    if message.others:
+        lines.append(say.wrong_direction())
+        lines += [_render_unmatched_link(link, audience) for link in message.others]
+    return "\n".join(lines)
+
+
+def _render_unmatched_link(link: Link, audience: Audience) -> str:
+    """Render the line on a link that ``/ecos unlink`` did not match, with how to remove it."""
+    record = audience.state.links.get(link)
+    say = TEXTS[audience.language]
+    if record is not None and record.declaration is None and not record.active_proofs:
+        return say.other_native(**_build_native_link_arguments(link, audience))
+    return say.other(ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience))
+
+
+def _build_native_link_arguments(link: Link, audience: Audience) -> dict[str, Markdown]:
+    """Return the template arguments for a relation that somebody else made on GitHub, which no command removes."""
+    return {
+        "ends": render_link_sentence(link, audience),
+        "native": render_native_relation(link, audience),
+        "name": audience.render_item_link(link.source),
+    }
+
+
+def _render_link_list(links: tuple[Link, ...], audience: Audience) -> Markdown:
+    return Markdown("; ").join(render_link_sentence(link, audience) for link in links)
+
+
+def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
+    instead = Link(message.link.target, Relation.IMPLEMENTS, message.link.source)
+    return TEXTS[audience.language].parent_refused(command=render_link_command(instead, audience))
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(ParentRefused, _render_refused_parent),
+    MessageRenderer(LinkConfirmed, _render_link_confirmed),
+    MessageRenderer(UnlinkConfirmed, _render_unlink_confirmed),
+    MessageRenderer(
+        LinkStatedElsewhere,
+        lambda message, audience: TEXTS[audience.language].stated_elsewhere(
+            ends=render_link_sentence(message.link, audience), undo=render_unlink_command(message.link, audience)
+        ),
+    ),
+    MessageRenderer(
+        LinkAgain,
+        lambda message, audience: TEXTS[audience.language].link_again(
+            rows=[render_link_command(link, audience) for link in message.links]
+        ),
+    ),
+    MessageRenderer(
+        MentionsConfirmed,
+        lambda message, audience: TEXTS[audience.language].confirmed(ends=_render_link_list(message.links, audience)),
+    ),
+)

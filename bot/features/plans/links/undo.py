@@ -1,0 +1,103 @@
+"""Undoes a link that was stated in a thread, and shows how to link again after ``/ecos unlink``."""
+
+from collections.abc import Iterator
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.plans.links.texts import LinkAgain, LinkStatedElsewhere, UnlinkConfirmed
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.say.log_text import LogDescription, format_provenance
+from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler, find_link_stated_time
+from bot.record.kind import Fact, kind
+from bot.record.link import Link, LinkDeclinedByCommand, Provenance
+from bot.state.fold.facts import FactFold
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.state.visibility import may_readers_know
+
+
+@dataclass(frozen=True, slots=True)
+class LastUnlink:
+    """The links that the last ``/ecos unlink`` in a thread removed, and its time."""
+
+    links: tuple[Link, ...]
+    at: Instant
+
+
+LAST_UNLINKS = FeatureTable("unlinked", IssueId, LastUnlink)
+
+
+@kind("links-removed")
+class LinksRemoved(Fact):
+    """Somebody wrote ``/ecos unlink`` in the thread of ``item``, or about it on the terminal."""
+
+    item: IssueId
+    links: tuple[Link, ...]
+    provenance: Provenance
+    at: Instant
+
+
+def build_decline_facts(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclinedByCommand, ...]:
+    """Return the facts that remove ``links`` on behalf of ``speaker``."""
+    return tuple(LinkDeclinedByCommand(link, speaker.provenance, native_stays=True) for link in links)
+
+
+def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield an act for each link that ecos made because a text or a command in the thread of ``item`` states it."""
+    for link in state.list_links_in_effect(item):
+        record = state.links[link]
+        since = find_link_stated_time(item, link, state)
+        if record.is_confirmed and since is not None:
+            yield UndoableAct(item, "link", since, link)
+
+
+def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Remove the link, unless another thread that the readers may know states it too."""
+    assert act.link is not None, "each of these acts is a link"
+    state = situation.known
+    record = situation.known.links[act.link]
+    stating_threads = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {act.item}
+    declaration = record.declaration
+    other = get_other_end(act.link, act.item)
+    if declaration is not None and declaration.origin is not None and declaration.origin.item == other:
+        stating_threads.add(other)
+    if any(may_readers_know(state, thread.repo, act.item.repo) for thread in stating_threads):
+        return CommandAnswer(LinkStatedElsewhere(act.link))
+    stays = (act.link,) if record.native.is_made_by_others else ()
+    return CommandAnswer(UnlinkConfirmed((act.link,), stays), build_decline_facts((act.link,), speaker))
+
+
+def _list_unlink_acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield an act for each link that the last ``/ecos unlink`` in the thread removed, and that nobody stated again."""
+    last_unlink = LAST_UNLINKS.of(state).get(item)
+    if last_unlink is None:
+        return
+    for link in last_unlink.links:
+        record = state.links.get(link)
+        are_repos_known = all(end.repo in state.repositories for end in (link.source, link.target))
+        if are_repos_known and (record is None or not record.is_in_effect):
+            yield UndoableAct(item, "unlink", last_unlink.at, link)
+
+
+def _explain_how_to_relink(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    acts = _list_unlink_acts(act.item, situation.known)
+    return CommandAnswer(LinkAgain(tuple(unlink_act.link for unlink_act in acts if unlink_act.link is not None)))
+
+
+def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
+    LAST_UNLINKS.put(branch, fact.item, LastUnlink(fact.links, fact.at), index)
+
+
+REVERSALS = (
+    UndoHandler(_list_undoable_links, _undo_link),
+    UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
+)
+FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        LinksRemoved,
+        lambda fact, log: f"{format_provenance(fact.provenance)} wrote /ecos unlink in {log.format_item(fact.item)}",
+    ),
+)

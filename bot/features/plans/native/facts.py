@@ -1,0 +1,104 @@
+"""The facts about GitHub's own relations, and the action that makes or removes one."""
+
+from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.record.action import DesiredStateAction
+from bot.record.detail import WriteOutcomeDetail
+from bot.record.kind import Fact, kind
+from bot.record.link import Link, MirrorEnd, Provenance
+from bot.record.payload import Done
+from bot.state import graph
+from bot.state.fold.facts import FactFold
+from bot.state.fold.receipts import ReceiptHandler
+from bot.state.model import State
+from bot.state.native_relations import Native
+from bot.state.pending import PendingAction
+
+
+@kind("native-observed")
+class NativeObserved(Fact):
+    """Somebody made the relation on GitHub that corresponds to ``link``."""
+
+    link: Link
+    provenance: Provenance
+    at: Instant
+    """GitHub's time of the change."""
+
+
+@kind("native-removed")
+class NativeRemoved(Fact):
+    """Somebody removed the relation for ``link`` on GitHub, even if another person had made it."""
+
+    link: Link
+    provenance: Provenance
+    at: Instant
+
+
+@kind("mirror-declined")
+class MirrorDeclined(Fact):
+    """A person undid the relation that ecos made on GitHub for ``link``. The link stays."""
+
+    link: Link
+    provenance: Provenance
+
+
+@kind("mirror")
+class MirrorLink(DesiredStateAction):
+    """Make GitHub's own relation for ``link``, or remove it, as the state requires when this runs."""
+
+    link: Link
+
+    @property
+    def item(self) -> IssueId:
+        return self.link.source
+
+    @property
+    def affected_threads(self) -> tuple[IssueId, ...]:
+        return self.link.source, self.link.target
+
+    @property
+    def updated_property_key(self) -> str:
+        end = self.link.target
+        return f"{self.link.relation.value} {end.repo}/{end.number}"
+
+
+@kind("mirror-ended")
+class MirrorEnded(WriteOutcomeDetail):
+    """Records how an attempt to make or remove a relation on GitHub ended."""
+
+    end: MirrorEnd
+    refusal: str = ""
+    """GitHub's status and message, if it refused."""
+
+
+def _fold_relation_added(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
+    graph.record_native_relation(branch, fact.link, Native(fact.provenance, fact.at), index)
+
+
+def _fold_relation_removed(branch: State, fact: NativeRemoved, index: Index, now: Instant) -> None:
+    graph.record_native_relation_removed(branch, fact.link, fact.at, index)
+
+
+FOLDS = (
+    FactFold(NativeObserved, _fold_relation_added),
+    FactFold(NativeRemoved, _fold_relation_removed),
+    FactFold(MirrorDeclined, lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index)),
+)
+
+
+def _record_mirror_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+    ended = done.details.get(MirrorEnded)
+    if isinstance(pending.action, MirrorLink) and ended is not None:
+        graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)
+
+
+def _record_mirror_refusal(branch: State, action: MirrorLink, reason: str, index: Index) -> None:
+    """Record that GitHub refused a ``MirrorLink`` action, unless the action was to remove a relation that ecos made.
+
+    A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
+    """
+    record = branch.links.get(action.link)
+    if record is not None and not record.native.is_made_by_ecos:
+        graph.record_mirror_outcome(branch, action.link, MirrorEnd.REFUSED, index, reason)
+
+
+RECEIPTS = (ReceiptHandler(MirrorLink, _record_mirror_result, _record_mirror_refusal),)

@@ -1,0 +1,36 @@
+"""Writes the roll-up comment of an item, and pins it."""
+
+from dataclasses import replace
+
+from bot.features.plans.rollup.pin import PinEnded, PinOutcome, pin_comment_if_needed
+from bot.github.writes.classify import RetryLater
+from bot.github.writes.maintained_comment import update_maintained_comment
+from bot.github.writes.own_comments import Found
+from bot.github.writes.retry_timing import classify_failure_with_quiet_period
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.record.action import Aspect
+from bot.record.detail import Details
+
+ROLL_UP_ASPECT = Aspect("links")
+
+
+async def write_roll_up(task: WriteTask) -> WriteResult:
+    """Bring the roll-up comment on GitHub up to date, and then pin it if that is wanted."""
+    return await update_maintained_comment(task, _pin_after_write)
+
+
+async def _pin_after_write(task: WriteTask, result: WriteResult, own_comments: Found) -> WriteResult:
+    """Pin the comment that was just written, and add the outcome of that to ``result``.
+
+    If pinning must wait, the retry finds the comment before it writes.
+    """
+    if not isinstance(result, WritePerformed) or result.comment is None:
+        return result
+    pinning = await pin_comment_if_needed(task, result.comment, own_comments)
+    match pinning:
+        case RetryLater(uncertain=uncertain):
+            postponement = replace(pinning, uncertain=uncertain or not result.already)
+            return classify_failure_with_quiet_period(task, postponement)
+        case PinOutcome(end, refusal):
+            details = Details() if end is None else Details(PinEnded(end))
+            return replace(result, details=details, refusal=refusal)

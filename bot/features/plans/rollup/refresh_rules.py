@@ -1,0 +1,174 @@
+"""Finds the master issues whose roll-up may have changed, and the one that shows the proposal."""
+
+from collections.abc import Iterator
+from operator import itemgetter
+
+from bot.basics.vocabulary import IssueId, Relation, TextId
+from bot.features.plans.rollup.branch_ci import shows_repository_of
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.orchestrator.inputs import adoption
+from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Action, RefreshItemAspect
+from bot.record.inbound import CommentWritten, Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
+from bot.record.link import Link, Origin
+from bot.record.text import Span
+from bot.state import repo_settings, table
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
+from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
+from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.holds import HOLD_TABLES
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.taken import find_taken_reason
+from bot.state.model import State
+from bot.state.visibility import may_readers_know
+from bot.work.stops import has_own_stop
+
+
+def list_roll_up_refreshes(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
+    """Yield an action to refresh each roll-up that a decision may have changed, in the order of the items."""
+    after = changes.after
+    masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
+    for item in changes.again:
+        if item in masters or (item, ROLL_UP_ASPECT) in after.written_aspects:
+            yield RefreshItemAspect(item, ROLL_UP_ASPECT)
+    for item in sorted({*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)):
+        yield RefreshItemAspect(item, ROLL_UP_ASPECT)
+    if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
+        yield from _refresh_leaking_roll_ups(after)
+
+
+def _refresh_leaking_roll_ups(state: State) -> Iterator[RefreshItemAspect]:
+    """Yield a refresh for each roll-up that names a repository which its readers may no longer know of."""
+    for (item, aspect), own_comment in sorted(state.written_aspects.items(), key=itemgetter(0)):
+        if aspect == ROLL_UP_ASPECT and not all(may_readers_know(state, repo, item.repo) for repo in own_comment.names):
+            yield RefreshItemAspect(item, aspect)
+
+
+def _find_affected_masters(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[IssueId]:
+    """Yield the master issues whose roll-up may show one of the changes. An issue may be yielded more than once."""
+    masters = repo_settings.find_master_issues(changes.after)
+    yield from TRACKED_MASTERS.find_changed_keys(changes.before, changes.after)
+    if isinstance(inbound, CommentWritten) and _is_roll_up_edited_by_others(inbound, before):
+        yield inbound.item.id
+    yield from (
+        master for master in masters if _get_body_id(master, changes.before) != _get_body_id(master, changes.after)
+    )
+    for moved in changes.moved:
+        linked_masters = {*_find_linked_masters(changes, moved.item, masters)}
+        dependencies = changes.list_dependency_links(moved.item) if moved.face or moved.waits else ()
+        for link in dependencies:
+            if link.target == moved.item:
+                # roll-ups that show the source as blocked, or in a cycle
+                linked_masters |= {*_find_linked_masters(changes, link.source, masters)}
+        yield from (master for master in linked_masters if changes.is_visible_at(moved, master))
+    yield from _find_masters_with_changed_ci(changes, masters)
+    for item in (*_find_items_with_changed_holder(changes), *_find_stopped_or_resumed_items(changes)):
+        yield from _find_linked_masters(changes, item, masters)
+
+
+def _find_items_with_changed_holder(changes: DecisionChanges) -> Iterator[IssueId]:
+    """Return the issues whose holder or stage changed."""
+    before = changes.before
+    after = changes.after
+    items = {issue for pull in changes.faces for issue in list_issues_closed_by(pull, after)}
+    for holding in (*CLAIM_TABLES, *HOLD_TABLES, HELD_WORKFLOWS, REMOVED_WORK):
+        items.update(holding.find_changed_keys(before, after))
+    return (issue for issue in items if find_taken_reason(issue, before) != find_taken_reason(issue, after))
+
+
+def _find_stopped_or_resumed_items(changes: DecisionChanges) -> Iterator[IssueId]:
+    """Yield the issues whose agent run was stopped, or allowed again."""
+    for item in AGENT_RUNS.find_changed_keys(changes.before, changes.after):
+        if has_own_stop(item, changes.before) != has_own_stop(item, changes.after):
+            yield item
+
+
+def _find_masters_with_changed_ci(changes: DecisionChanges, masters: frozenset[IssueId]) -> Iterator[IssueId]:
+    """Yield the master issues that show a pull request or a default branch whose failing workflows changed."""
+    for item in CI_RUNS.find_changed_keys(changes.before, changes.after):
+        if list_latest_failed_runs(changes.before, item) == list_latest_failed_runs(changes.after, item):
+            continue
+        if item.number:
+            yield from _find_linked_masters(changes, item, masters)
+            continue
+        # An item with the number 0 stands for the default branch of its repository.
+        for master in masters:
+            if shows_repository_of(item, changes.after, master) and changes.readers.can_see_all(
+                (item.repo,), master.repo
+            ):
+                yield master
+
+
+def _get_body_id(item: IssueId, state: State) -> TextId | None:
+    """Return the id of the body of ``item``, whose checklists a roll-up shows, or ``None`` if it has none."""
+    snapshot = state.items.get(item)
+    return snapshot.body if snapshot is not None else None
+
+
+def _find_affected_proposal_items(changes: DecisionChanges) -> set[IssueId]:
+    """Return the items that show the proposal before and after the changes, if the changes may affect it.
+
+    Any change may affect the proposal's text, and a change of an installation may move it to another item.
+    """
+    places = {adoption.find_proposal_issue(changes.after), adoption.find_proposal_issue(changes.before)}
+    return {
+        place
+        for place in places
+        if place is not None
+        and (
+            len(places) > 1
+            or changes.readers.can_see_event(place.repo)
+            or any(changes.is_visible_at(moved, place) for moved in changes.moved)
+            or any(changes.readers.can_see_all((item.repo,), place.repo) for item in _find_reworded_items(changes))
+        )
+    }
+
+
+def _find_reworded_items(changes: DecisionChanges) -> Iterator[IssueId]:
+    """Find the items whose texts may block other work now, although no link changed.
+
+    Only the words are compared, since the items that they refer to may be hidden.
+    """
+    states = changes.before, changes.after
+    for origin in table.find_changed_keys(changes.before.statements, changes.after.statements):
+        before, after = (_list_blocking_words(origin, state) for state in states)
+        if before != after:
+            yield origin.item
+    for plan in PLAN_ENTRIES.find_changed_keys(*states):
+        if _get_body_id(plan, changes.before) != _get_body_id(plan, changes.after):
+            yield plan
+    yield from OVERRULED_PREDECESSORS.find_changed_keys(*states)
+
+
+def _list_blocking_words(origin: Origin, state: State) -> list[Span]:
+    """Return the spans of the text at ``origin`` that name blockers."""
+    statement = state.statements.get(origin)
+    return [blocker.words for blocker in statement.blockers] if statement else []
+
+
+def _is_roll_up_edited_by_others(inbound: CommentWritten, before: Situation) -> bool:
+    """Return whether ``inbound`` says that somebody other than ecos edited the roll-up comment."""
+    if inbound.source.sender.id == before.own_user:
+        return False
+    own_comment = before.known.written_aspects.get((inbound.item.id, ROLL_UP_ASPECT))
+    return own_comment is not None and own_comment.comment == inbound.comment.id
+
+
+def _find_linked_masters(changes: DecisionChanges, item: IssueId, masters: frozenset[IssueId]) -> Iterator[IssueId]:
+    """Yield ``item`` if it is a master issue, and the master issues that are linked to it and may know of it."""
+    for master in masters:
+        is_linked = any(_are_linked(state, item, master) for state in (changes.before, changes.after))
+        if master == item or (is_linked and changes.readers.can_see_all((item.repo,), master.repo)):
+            yield master
+
+
+def _are_linked(state: State, item: IssueId, master: IssueId) -> bool:
+    """Return whether a link joins ``item`` and ``master``. The cost does not depend on how many links ``item`` has."""
+    links = state.links_of.get(item, ())
+    if len(links) <= len(Relation):
+        return any(master in (link.source, link.target) for link in links)
+    directions = ((master, item), (item, master))
+    return any(Link(source, relation, target) in state.links for relation in Relation for source, target in directions)

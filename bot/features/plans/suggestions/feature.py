@@ -1,0 +1,22 @@
+"""Registers the feature that suggests similar items and a likely master issue."""
+
+from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
+from bot.features.plans.suggestions.verdicts import (
+    DECISION_NEEDS,
+    FOLDS,
+    LOG_DESCRIPTIONS,
+    VERDICTS,
+    decide_suggestion_answer,
+)
+from bot.orchestrator.feature import Feature
+
+SUGGESTIONS = Feature(
+    commands=(COMMAND_SPEC,),
+    command_handlers=(COMMAND_HANDLER,),
+    message_renderers=(MESSAGE_RENDERER,),
+    folds=FOLDS,
+    tables=(VERDICTS,),
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(decide_suggestion_answer,),
+    decision_inputs=(DECISION_NEEDS,),
+)

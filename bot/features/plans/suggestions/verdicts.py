@@ -1,0 +1,119 @@
+"""Handles a person's acceptance or rejection of a suggested link, from the dashboard's form to the state."""
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Index, Instant, IssueId, Permission
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.record.fact import TerminalCommandAnswered
+from bot.record.inbound import Actor, FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.state.fold.facts import FactFold
+from bot.state.keys import make_item_key
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.state.visibility import may_link_items
+
+
+@dataclass(frozen=True, slots=True)
+class SuggestionVerdict:
+    """A person's decision to accept or reject a suggested link between two items."""
+
+    item: IssueId
+    other: IssueId
+    accepted: bool
+    at: Instant
+
+    @property
+    def pair(self) -> frozenset[IssueId]:
+        """The two items, regardless of the direction of the link."""
+        return frozenset((self.item, self.other))
+
+
+@kind("suggestion-answered")
+class SuggestionAnswered(FeatureInbound):
+    """The event that a person accepted or rejected a suggested link on the dashboard."""
+
+    item: IssueId
+    """The end of ``link`` in whose repository the person's permission is checked."""
+    link: Link
+    accepted: bool
+    by: Actor
+
+
+@kind("suggestion-judged")
+class SuggestionJudged(Fact):
+    """The fact that a person with the necessary permission accepted or rejected a suggested link."""
+
+    link: Link
+    accepted: bool
+    provenance: Provenance
+
+
+def _update_transferred_item(verdict: SuggestionVerdict, old_id: IssueId, new_id: IssueId) -> SuggestionVerdict:
+    """Return ``verdict`` with the ID of a transferred item replaced by its new ID."""
+    if verdict.item == old_id:
+        return replace(verdict, item=new_id)
+    return replace(verdict, other=new_id) if verdict.other == old_id else verdict
+
+
+VERDICTS = FeatureTable(
+    "verdicts", str, SuggestionVerdict, lambda _, verdict: verdict.item, moved=_update_transferred_item
+)
+"""The latest verdict on each pair of items. A verdict keeps its key when one of its items is transferred."""
+
+
+def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a person's verdict on a suggestion, and declare the link if they accepted it.
+
+    The answer is refused if the two items may not be linked, or if the person lacks triage permission.
+    """
+    if not isinstance(inbound, SuggestionAnswered):
+        return EMPTY_DECISION
+    item = inbound.item
+    link = inbound.link
+    actor = inbound.by
+    provenance = build_submitter_provenance(actor, item.repo, situation)
+    if not may_link_items(situation.known, item, get_other_end(link, item)):
+        return Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    if not provenance.right.is_at_least(Permission.TRIAGE):
+        refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
+        return Decision((TerminalCommandAnswered((refusal,)),))
+    verdict_fact = SuggestionJudged(link, inbound.accepted, provenance)
+    link_facts = (LinkAddedByCommand(link, None, provenance, situation.now),) if inbound.accepted else ()
+    return Decision((verdict_fact, *link_facts, TerminalCommandAnswered(())))
+
+
+def _list_item_keys(link: Link) -> list[str]:
+    """Return the state keys of both ends of ``link``, sorted."""
+    return sorted(map(make_item_key, (link.source, link.target)))
+
+
+def _store_verdict(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
+    verdict = SuggestionVerdict(fact.link.source, fact.link.target, fact.accepted, now)
+    VERDICTS.put(branch, " ".join(_list_item_keys(fact.link)), verdict, index)
+
+
+def _describe_verdict(verdict: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
+    return f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.format_link(verdict.link)}"
+
+
+DECISION_NEEDS = DecisionNeeds(
+    keys=lambda inbound, _: _list_item_keys(inbound.link) if isinstance(inbound, SuggestionAnswered) else (),
+    people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
+)
+"""Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
+FOLDS = (FactFold(SuggestionJudged, _store_verdict),)
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        SuggestionAnswered, lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_verdict(answer, log)}"
+    ),
+    LogDescription(
+        SuggestionJudged, lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_verdict(fact, log)}"
+    ),
+)

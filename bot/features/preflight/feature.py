@@ -1,6 +1,0 @@
-"""Declares the worker that shows a preflight in each proposal of a split."""
-
-from bot.features.preflight.in_proposal.worker import ProposalPreflights
-from bot.orchestrator.feature import Feature
-
-PREFLIGHT = Feature(workers=(ProposalPreflights,))

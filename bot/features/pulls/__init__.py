@@ -1,0 +1,1 @@
+"""What holds a pull request, and how it is merged."""

@@ -1,0 +1,239 @@
+"""Closes the issues that a merge resolves but that GitHub leaves open.
+
+One kind are issues that the description closes with words which GitHub does not recognise, in repositories
+where ``close_issues`` is on. The other kind are issues whose holder named the pull request in ``done``, or
+that have joined the pull request.
+"""
+
+from collections.abc import Iterator
+
+from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relation
+from bot.features.pulls.branches.tracking import list_pulls_carried_by_merge
+from bot.github import reader
+from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
+from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
+from bot.orchestrator.inputs.incoming_text import is_imported
+from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
+from bot.orchestrator.say.audience import MessageRenderer
+from bot.record.action import Action, Reply
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import Inbound, ItemChange, ItemWritten
+from bot.record.kind import kind
+from bot.record.link import Link
+from bot.record.message import Message
+from bot.state import table
+from bot.state.feature_tables.agents import is_unregistered_bot
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, is_merge_unread
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
+from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.keys import make_item_key
+from bot.state.model import State
+from bot.state.repo_settings import should_close_issues
+from bot.state.visibility import may_readers_know
+from bot.text.links import apply_github_closing_keywords
+from bot.text.templates import MessageTemplates
+from bot.work.closing import determine_closer_without_github_keyword, is_closed_by_github
+from bot.work.endings import is_done
+from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.status_inputs import find_items_to_read_for_status
+
+TEXTS = MessageTemplates(__file__)
+MAX_ISSUES_CLOSED_PER_PULL = 50
+"""The maximum number of issues that the description of one pull request can close."""
+
+
+@kind("closable-seen")
+class ClosableSeen(FeatureDetail):
+    """The issues that a pull request's description closed at the time of its merge.
+
+    It has only issues of repositories in which the person who merged has triage rights.
+    """
+
+    issues: tuple[IssueId, ...]
+
+
+@kind("close-merged")
+class CloseMerged(Action):
+    """The action that closes the issue ``item`` because a pull request was merged."""
+
+    item: IssueId
+    at: Instant
+    """The time of the merge."""
+
+
+@kind("closed-by-merge")
+class ClosedByMerge(Message):
+    """The comment that says that ecos closed the issue because a pull request was merged."""
+
+    pull: IssueId | None
+    """The merged pull request, or ``None`` if the issue's readers may not know of it."""
+
+
+def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
+    """Yield the actions that close the issues which a merge has resolved, each with a comment where one is wanted."""
+    if is_imported(inbound):
+        return
+    state = changes.after
+    pull_by_issue = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_joint_runs(changes))
+    pull_by_issue |= dict(_list_closings_from_description(inbound, situation, state))
+    for issue, pull in pull_by_issue.items():
+        if is_work_removed(issue, pull, state):
+            continue
+        merged_at = state.in_state_since.get(pull, situation.now)
+        if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(issue.repo, state):
+            continue
+        yield CloseMerged(issue, merged_at)
+        should_comment = get_silence_end(issue, state) <= situation.now and not is_closed_by_github(pull, issue, state)
+        if should_comment and reply_limit.has_room_for_reply(issue, situation):
+            visible_pull = pull if may_readers_know(state, pull.repo, issue.repo) else None
+            yield Reply(issue, (ClosedByMerge(visible_pull),))
+
+
+def _list_closings_from_description(
+    inbound: Inbound, situation: Situation, state: State
+) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue that ecos is to close because of the merged pull request's description, with that pull
+    request.
+    """
+    closable = situation.observed.details.get(ClosableSeen)
+    if closable is not None and isinstance(inbound, ItemWritten):
+        work = build_work_for_readers(state, None)
+        for issue in closable.issues:
+            record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
+            is_link_removed = record is not None and not record.is_in_effect
+            if (
+                issue in state.items
+                and not is_link_removed
+                and determine_closer_without_github_keyword(issue, work).closes_issue
+            ):
+                yield issue, inbound.item.id
+
+
+def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue whose holder named a pull request in ``done`` that is now on the default branch.
+
+    Each issue comes with that pull request. Only new cases count: the pull request was just named, or has
+    just reached the default branch.
+    """
+    before = changes.before
+    after = changes.after
+    links = {*table.find_changed_keys(before.links, after.links)}
+    for pull in {*changes.faces, *BRANCHES.find_changed_keys(before, after)}:
+        links.update(Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after))
+
+    def is_promise_fulfilled(link: Link, state: State) -> bool:
+        pull = state.items.get(link.source)
+        is_merged = pull is not None and pull.state is ItemState.MERGED
+        return is_merged and is_declared_by_done(link, state) and is_done(link.source, state)
+
+    for link in sorted(link for link in links if link.relation is Relation.CLOSES):
+        if is_promise_fulfilled(link, after) and not is_promise_fulfilled(link, before):
+            yield link.target, link.source
+
+
+def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue of a joint run whose commit has just reached the default branch, with its pull request.
+
+    What the description says does not matter: a runner may have added the closing words only after the merge.
+    """
+    before = changes.before
+    after = changes.after
+    members = (JOINT_RUN_MEMBERS.of(after).get(issue) for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after))
+    newly_joined = {member.pull for member in members if member and member.pull}
+    pulls = {*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}
+    for pull in sorted(pulls.union(BRANCH_READINGS.find_changed_keys(before, after))):
+        landed_before = _list_landed_members(pull, before)
+        for issue in _list_landed_members(pull, after):
+            if issue not in landed_before:
+                yield issue, pull
+
+
+def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
+    """Return the issues that joined ``pull``, or none until their work is known to be on the default branch."""
+    has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
+    members = list(list_pull_members(pull, state)) if has_landed else []
+    return [] if members and is_merge_unread(pull, state) else members
+
+
+def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
+    """Return whether ``issue`` is open, and nobody has reopened it since the merge."""
+    return is_open_issue_in_served_repo(issue, state) and state.in_state_since.get(issue, 0) <= merged_at
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Yield the state keys of the issues of those pull requests whose changes this merge carries onward."""
+    for pull in list_pulls_carried_by_merge(inbound, state):
+        yield from map(make_item_key, (*list_issues_closed_by(pull, state), *list_pull_members(pull, state)))
+
+
+async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """For the webhook of a merge into the default branch, find the issues that ecos is to close by the description.
+
+    GitHub is asked whether the person who merged has triage rights in the repository of each issue.
+    """
+    merge = request.inbound
+    state = request.state
+    if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
+        return (), ()
+    if merge.branches is None or merge.branches.base or not merge.branches.merged_at:
+        return (), ()
+    closing_repos = {
+        repo: (repository.installation, repository.snapshot.name)
+        for repo, repository in state.repositories.items()
+        if repository.installation is not None and should_close_issues(state, repository.snapshot)
+    }
+    named_issues = await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
+    issues = [issue for issue in named_issues if issue.repo in closing_repos][:MAX_ISSUES_CLOSED_PER_PULL]
+    merger = merge.merged_by or merge.source.sender
+    repos = sorted({issue.repo for issue in issues})
+    calls = tuple(reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos)
+    outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
+    rights = {repo: reader.read_permission(outcome, merger.id) for repo, outcome in zip(repos, outcomes, strict=True)}
+    issues = [issue for issue in issues if rights[issue.repo].is_at_least(Permission.TRIAGE)]
+    request.wanted.update(
+        make_item_key(input_item) for issue in issues for input_item in find_items_to_read_for_status(issue, state)
+    )
+    return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
+
+
+async def _find_issues_github_leaves_open(
+    merge: ItemWritten, request: GatherRequest, fetcher: GatherSources
+) -> list[IssueId]:
+    """Return the items that the description closes only with words which GitHub does not recognise.
+
+    The description is taken from the merge's own webhook, since the state may already have a later one.
+    """
+    state = request.state
+    body = merge.item.body
+    repository = merge.source.repository
+    if body is None:
+        return []
+    grammar = name_lookup.get_thread_grammar(state, request.app, repository)
+    mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
+    text_request = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
+    reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
+    closed_by_other_words = set[IssueId]()
+    closed_by_github = set[IssueId]()
+    for claim in apply_github_closing_keywords(reading.claims):
+        if claim.closes_mentioned_item and (resolved := name_lookup.look_up_mention(claim.mention, repository, state)):
+            (closed_by_github if claim.is_recognized_as_closing_by_github else closed_by_other_words).add(resolved[1])
+    return sorted(closed_by_other_words - closed_by_github)
+
+
+MESSAGE_RENDERER = MessageRenderer(
+    ClosedByMerge,
+    lambda message, audience: TEXTS[audience.language].closed(
+        name=audience.render_item_link(message.pull) if message.pull else ""
+    ),
+)
+NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
+WRITE_KIND = define_state_write(
+    CloseMerged,
+    is_due=lambda action, audience: _is_open_since_merge(action.item, action.at, audience.state),
+    describe=lambda action, log: f"close {log.format_item(action.item)}",
+)

@@ -1,0 +1,198 @@
+"""Examines a failed CI run before it is recorded: whether it started, where it failed, and whether the base fails too.
+
+This way no repair can begin while these answers are still unknown. The functions ask GitHub, and can raise
+``Outage``.
+"""
+
+import dataclasses
+from datetime import datetime
+from typing import TypeVar
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import InstallationId, RepoName
+from bot.features.pulls.ci.base_comparison import compare_with_base
+from bot.github import ci, reader
+from bot.github.changes import ListEndpoint, PushedRepository
+from bot.github.objects import to_instant
+from bot.github.port import Call
+from bot.orchestrator.inputs.decision_needs import GatheredDetails, GatherRequest, GatherSources, ask_github
+from bot.record.detail import FeatureDetail
+from bot.record.inbound import CiRunEnded
+from bot.record.kind import kind
+from bot.record.snapshots import RunKind, RunSnapshot
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.repairs import REPAIRS
+from bot.state.model import State
+
+T = TypeVar("T")
+MAX_JOB_PAGES = 3
+"""The maximum number of pages of jobs to fetch for one run. A workflow has at most 256 jobs in a matrix."""
+MAX_CANCELLED_JOBS_EXAMINED = 20
+"""The maximum number of jobs of one run for which GitHub is asked why they were cancelled."""
+
+
+@kind("run-examined")
+class RunExamined(FeatureDetail):
+    """A failed CI run, completed with what GitHub shows about its jobs and its base branch."""
+
+    run: RunSnapshot | None
+    """The completed run, or ``None`` if it does not count as a result.
+
+    That is the case if somebody or a newer run cancelled it, if it is being run again, or if it ran
+    nothing but ecos's own Action.
+    """
+
+
+@dataclass(frozen=True, slots=True)
+class _RepositoryReader:
+    """Fetches CI data of one repository from GitHub."""
+
+    asking: GatherSources
+    installation: InstallationId
+    name: RepoName
+
+    async def fetch_list(self, listing: ListEndpoint[T], pages: int = 1) -> list[T]:
+        """Fetch the entries on the first ``pages`` pages of a list. A list that ecos may not read counts as empty."""
+        call: Call | None = self._build_first_page_call(listing)
+        entries: list[T] = []
+        for _ in range(pages):
+            if call is None:
+                break
+            (outcome,) = await ask_github(self.asking, (call,), self.installation)
+            if reader.require_answer(outcome, listing.name).status != 200:
+                break
+            entries += (entry.read for entry in listing.parse_page(outcome))
+            call = reader.build_next_page_call(call, outcome)
+        return entries
+
+    async def fetch_default_branch(self) -> str:
+        call = reader.build_repository_call(self.installation, self.name)
+        repository = await self._fetch_object(call, PushedRepository, "a repository")
+        return repository.default_branch if repository else ""
+
+    async def fetch_statuses(self, ref: str) -> ci.CombinedStatus | None:
+        call = self._build_first_page_call(ci.build_statuses_endpoint(ref))
+        return await self._fetch_object(call, ci.CombinedStatus, "commit statuses")
+
+    async def _fetch_object(self, call: Call, shape: type[T], description: str) -> T | None:
+        (outcome,) = await ask_github(self.asking, (call,), self.installation)
+        is_readable = reader.require_answer(outcome, description).status == 200
+        return reader.parse_answer(outcome, shape, description) if is_readable else None
+
+    def _build_first_page_call(self, listing: ListEndpoint[T]) -> Call:
+        """Build the call for the first page of ``listing``. It has no ETag, since the client keeps that itself."""
+        return dataclasses.replace(listing.build_call(self.installation, self.name), etag=None)
+
+
+async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """For the webhook of a failed CI run, fetch what its jobs show and whether the base branch fails too."""
+    event = request.inbound
+    if not isinstance(event, CiRunEnded) or not event.run.failed or event.run.kind is RunKind.GATE:
+        return (), ()
+    if request.own is None or event.source.repository is None:
+        return (), ()
+    repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
+    run = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
+    if run and run.failed and run.started and not run.on_default and _are_agents_at_work(request.state):
+        # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
+        run = compare_with_base(run, await _fetch_base_runs(run, repository))
+    return () if run == event.run else (RunExamined(run),), ()
+
+
+def _are_agents_at_work(state: State) -> bool:
+    """Return whether any issue is claimed or any pull request is an agent's, so that a failure may lead to a repair.
+
+    The test is this broad because the failure's own pull request may not be known yet.
+    """
+    return bool(CLAIMS.of(state)) or any(repair.maker for repair in REPAIRS.of(state).values())
+
+
+async def _examine_jobs(run: RunSnapshot, repository: _RepositoryReader, *, cancelled: bool) -> RunSnapshot | None:
+    """Return the failed ``run`` completed with what its jobs show, or ``None`` if they show that it is no result."""
+    if run.kind is not RunKind.WORKFLOW:
+        return run
+    jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
+    if any(job.run_attempt > run.attempt for job in jobs):
+        return None
+    is_failure_of_action = ci.conclude_without_own_jobs(jobs) is not None
+    has_passed = ci.conclude_run("failure", jobs) == ci.SUCCESS
+    jobs = [job for job in jobs if not ci.is_own_job(job.name)]
+    failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
+    cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
+    if cancelled:
+        timed_out_jobs = [
+            job for job in cancelled_jobs[:MAX_CANCELLED_JOBS_EXAMINED] if await _has_timed_out(job, repository)
+        ]
+        if not timed_out_jobs:
+            return None
+        failed_jobs += timed_out_jobs
+    # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
+    failed_jobs = failed_jobs or cancelled_jobs
+    if is_failure_of_action:
+        return replace(run, failed=False, name=None) if has_passed else None
+    failed_steps = {ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps}
+    return replace(run, started=bool(failed_steps) or not failed_jobs, failed_steps=tuple(sorted(failed_steps)))
+
+
+async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> bool:
+    """Return whether the cancelled ``job`` ran out of time. GitHub says that only in an annotation."""
+    annotations = await repository.fetch_list(ci.build_annotations_endpoint(job.id))
+    return any(ci.JOB_TIMEOUT_MESSAGE in (annotation.message or "") for annotation in annotations)
+
+
+async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> list[RunSnapshot]:
+    """Fetch the results of the same check on the default branch, back to its last failure."""
+    branch = await repository.fetch_default_branch()
+    if not branch:
+        return []
+    if run.kind is not RunKind.WORKFLOW:
+        return await _fetch_base_checks(run, branch, repository)
+    listed_runs = await repository.fetch_list(ci.build_branch_workflow_runs_endpoint(branch))
+    base_runs = []
+    for listed_run in listed_runs:
+        cancelled = listed_run.conclusion == ci.CANCELLED
+        failed = ci.IS_FAILURE_BY_CONCLUSION.get(listed_run.conclusion or "")
+        # A fork's branch may have the same name.
+        if listed_run.workflow_id != run.workflow or listed_run.event.startswith("pull_request"):
+            continue
+        if failed is None and not cancelled:
+            continue
+        base = RunSnapshot(
+            id=listed_run.id,
+            workflow=listed_run.workflow_id,
+            number=listed_run.run_number,
+            attempt=listed_run.run_attempt,
+            commit=listed_run.head_sha,
+            on_default=True,
+            of_pull=False,
+            failed=failed is not False,
+            at=to_instant(listed_run.updated_at),
+        )
+        if not base.failed:
+            base_runs.append(base)
+        elif cancelled and base_runs:
+            continue  # Merges in quick succession leave many of these, and each costs requests.
+        elif examined := await _examine_jobs(base, repository, cancelled=cancelled):
+            return [examined, *base_runs]
+    return base_runs
+
+
+async def _fetch_base_checks(run: RunSnapshot, branch: str, repository: _RepositoryReader) -> list[RunSnapshot]:
+    """Fetch the check or status with the name of ``run`` on the newest commit of ``branch``."""
+    ref = reader.quote_path_segment(branch)
+    base_runs = []
+
+    def add_if_same_check(
+        id_: int, name: str, conclusion: str | None, commit: str, finished_at: datetime | None
+    ) -> None:
+        failed = ci.IS_FAILURE_BY_CONCLUSION.get(conclusion or "")
+        if failed is not None and finished_at and ci.hash_name(run.kind, name) == run.workflow:
+            base_runs.append(replace(run, id=id_, number=id_, commit=commit, failed=failed, at=to_instant(finished_at)))
+
+    if run.kind is RunKind.CHECK:
+        for check in await repository.fetch_list(ci.build_check_runs_endpoint(ref)):
+            add_if_same_check(check.id, check.name, check.conclusion, check.head_sha, check.completed_at)
+    elif combined := await repository.fetch_statuses(ref):
+        for status in combined.statuses:
+            add_if_same_check(status.id, status.context, status.state, combined.sha, status.updated_at)
+    return base_runs

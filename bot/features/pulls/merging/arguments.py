@@ -1,0 +1,310 @@
+"""The arguments and results of the operations behind ``ecos merge``."""
+
+import dataclasses
+from enum import StrEnum
+
+from bot.api.arguments import JsonObject
+from bot.basics.frozen import dataclass
+from bot.record.merge_tests import MergeTestOffer
+
+UNREADABLE_STAGE = "unreadable"
+"""The stage of a row that is left out since GitHub keeps failing."""
+MAX_DETAILED_PULLS = 6
+"""A longer list of a merge gives the order first, and then each remark once."""
+MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
+
+
+@dataclasses.dataclass(frozen=True, slots=True)
+class ShownPull:
+    """A pull request with the head commit and the name of the base branch that a person was shown."""
+
+    item: str
+    head: str
+    base: str
+    tester: str = dataclasses.field(default="", compare=False)
+    """The profile whose test the person was promised, if any."""
+    gap: str | None = dataclasses.field(default=None, compare=False)
+    """The ``gap`` of the row that the person was shown. A client that leaves it out accepts the one known now."""
+    trial: str | None = dataclasses.field(default=None, compare=False)
+    """The ``trial`` of that row, which a client may leave out likewise."""
+
+
+@dataclass(frozen=True, slots=True)
+class NamedRelease:
+    """The version of a library to which a person wants the pins moved."""
+
+    library: str
+    """The name of its repository, with or without the owner, or the name of its package."""
+    version: str
+
+
+class MergeStepName(StrEnum):
+    """The steps of one pull request's merge, in their order."""
+
+    TESTS = "tests"
+    PIN = "pin"
+    CHECKS = "checks"
+    MERGE = "merge"
+    BRANCH = "branch"
+
+
+class MergeStepState(StrEnum):
+    """How far a step has got."""
+
+    PENDING = "pending"
+    RUNNING = "running"
+    PASSED = "passed"
+    SKIPPED = "skipped"
+    HELD = "held"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeStepRow:
+    """One step of a merge. ``label`` and ``words`` are its name and state in the reader's language."""
+
+    name: MergeStepName
+    state: MergeStepState
+    label: str
+    words: str
+
+
+@dataclass(frozen=True, slots=True)
+class PinFinding:
+    """Something that a move of pins does besides moving them, in whole sentences."""
+
+    words: str
+    is_warning: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class MergedPull:
+    """A merged pull request, with the commit that it left on ``branch`` if ecos watched that."""
+
+    item: str
+    title: str
+    url: str
+    branch: str
+    commit: str
+    old_pins: str = ""
+    """The sentences that name the pins and files which it has left at a library's old version."""
+
+
+@dataclass(frozen=True, slots=True)
+class OpenEntry:
+    """An open issue of a plan, or without ``item`` an unticked line."""
+
+    title: str
+    item: str = ""
+    url: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class MergeSummary:
+    """What is merged of a plan or pull request, by any request or by hand, and what is left."""
+
+    merged: tuple[MergedPull, ...]
+    unmerged_count: int
+    still_open: tuple[OpenEntry, ...]
+    can_close: bool
+    """Whether it is an open plan without an open pull request, whose merges have harmed no branch."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClosePlan:
+    """Asks to close the merged plan ``item``."""
+
+    item: str
+    shown_open_count: int = 0
+    """How many entries the person was shown as still open."""
+
+
+@dataclass(frozen=True, slots=True)
+class MergeListRow:
+    """One pull request or issue in a ``MergeList``."""
+
+    item: str
+    title: str
+    url: str
+    head: str = ""
+    base: str = ""
+    stage: str = ""
+    """The stage of the pull request in a merge request. It is empty before a request."""
+    note: str = ""
+    """A remark on the item, as the rest of a sentence that begins with its name."""
+    pins: str = ""
+    """The sentences that say what becomes of each pin that had a stand-in."""
+    despite_checks: bool = False
+    """Whether ``--despite-checks-of`` names the pull request."""
+    branch_update: str = ""
+    """The sentence that announces a merge of the base into the branch, if it may get one."""
+    test: str = ""
+    """The sentence that says whether ecos tests the merge."""
+    awaits_repair: bool = False
+    """Whether its merge has stopped, and a repair is due or running."""
+    tester: str = ""
+    """The profile that tests the merge if something has moved, if there is one."""
+    steps: tuple[MergeStepRow, ...] = ()
+    """How far its merge has got. It is empty before a request."""
+    gap: str = ""
+    """The keys of what the list names as not checked, or as failing outside the merge, with spaces between them."""
+    will_stop: bool = False
+    """Whether a new request would stop at the pull request, for the reason in ``note``."""
+    trial: str = ""
+    """The digest of what the trial of its pins has found, if that is more than that they move."""
+    pin_findings: tuple[PinFinding, ...] = ()
+    may_keep_pins: bool = False
+    """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
+    quote: str = ""
+    """The words of the comment that a warning is about."""
+    tests_users: bool = False
+    """Whether a runner tests a user outside the merge with it."""
+
+
+MAX_PAUSE_SECONDS = 1_800
+"""How long GitHub's rate limits may stretch the reading of hundreds of pull requests."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListMerge:
+    """Asks what a merge of the plan or pull request ``item`` would take, and how its last request stands."""
+
+    item: str
+    only_request: bool = False
+    """Whether to leave out what a new request would take, which saves the calls to GitHub."""
+    releases: tuple[NamedRelease, ...] = ()
+    offers: tuple[MergeTestOffer, ...] = ()
+    """The tests that the caller does itself, besides those of the runners that wait for work."""
+    despite_checks_of: tuple[str, ...] = ()
+    despite_checks: bool = False
+    wait_for_pins: bool = False
+
+    @property
+    def pause_seconds(self) -> int:
+        return 0 if self.only_request else MAX_PAUSE_SECONDS
+
+
+@dataclass(frozen=True, slots=True)
+class MergeList:
+    """What a merge of ``item`` would take and leave out, and how its last request stands."""
+
+    item: str
+    is_on: bool
+    is_laptop: bool
+    pulls: tuple[MergeListRow, ...]
+    """What a new request would merge, in order."""
+    left_out: tuple[MergeListRow, ...]
+    request: tuple[MergeListRow, ...]
+    """The pull requests of the last request, each with its stage."""
+    is_running: bool
+    warnings: tuple[MergeListRow, ...] = ()
+    """What is unfinished, although it does not stop the merge."""
+    is_merged: bool = False
+    """Whether all the work is merged already."""
+    listed_at: int = 0
+    """The bot's time when it began this list, in milliseconds."""
+    summary: MergeSummary | None = None
+    """It is None while a merge runs, and before anything is merged."""
+    waits_for_runner: bool = False
+    """Whether the last request goes on only once a runner takes a job that none of the connected ones may."""
+
+
+@dataclass(frozen=True, slots=True)
+class RequestMerge:
+    """Asks to merge ``pulls`` of the plan or pull request ``item``, or with ``cancel`` to cancel its merge."""
+
+    item: str
+    pulls: tuple[ShownPull, ...] = ()
+    despite_checks: bool = False
+    cancel: bool = False
+    releases: tuple[NamedRelease, ...] = ()
+    offers: tuple[MergeTestOffer, ...] = ()
+    """The tests that the caller does itself, besides those of the runners that wait for work."""
+    despite_checks_of: tuple[str, ...] = ()
+    """The pull requests to merge despite their checks, if that is not to hold for all."""
+    listed_at: int = 0
+    """The time of the list that the person was shown. Changes that were asked for since then stop the merge."""
+    wait_for_pins: bool = False
+    """Whether to wait for a release or a move by hand, even if the tests pass with the old pin."""
+
+    @property
+    def pause_seconds(self) -> int:
+        return 0 if self.cancel else MAX_PAUSE_SECONDS
+
+
+@dataclass(frozen=True, slots=True)
+class JudgeChecks:
+    """Asks how the checks of ``pulls`` stand on GitHub now, and what a merge of ``item`` would do."""
+
+    pulls: tuple[str, ...]
+    item: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FailedCheckRow:
+    """A check that ended and did not pass."""
+
+    name: str
+    url: str
+    caused_by_change: bool
+
+
+@dataclass(frozen=True, slots=True)
+class CheckSummary:
+    """How the checks of a pull request stand. They allow its merge if it has nothing but passed ones."""
+
+    passed: int = 0
+    failed: tuple[FailedCheckRow, ...] = ()
+    running: tuple[str, ...] = ()
+    skipped: tuple[str, ...] = ()
+    """The expected checks that were skipped."""
+    missing: tuple[str, ...] = ()
+    """The expected checks that have not come."""
+    is_unstable: bool = False
+    """Whether GitHub says that a check has not passed, while ecos sees only passes."""
+    judged_head: str | None = None
+    """The commit that GitHub was asked about. If it was not asked, only passed and failed checks are known."""
+    is_blocked: bool = False
+    """Whether a rule of the base would stop a merge, and no check that is open or has failed explains that."""
+    awaits_rerun: bool = False
+    """Whether checks have failed only without a dependency, so that a merge waits for their next run."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListPlanPulls:
+    """Asks for the open and the merged pull requests of the plan, issue or pull request ``item``."""
+
+    item: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlanPull:
+    """An open or merged pull request of a plan."""
+
+    repository: str
+    number: int
+    is_merged: bool
+    is_by_outsider: bool
+    issues: tuple[int, ...]
+    """The issues of its own repository that it works on."""
+    profile: str
+    """The profile whose runner has made it, if one has."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanPulls:
+    """The pull requests of ``item``: the merged ones, and then the open ones in merge order."""
+
+    item: str
+    pulls: tuple[PlanPull, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedChecks:
+    """The answer to ``JudgeChecks``."""
+
+    summaries: tuple[CheckSummary | None, ...]
+    """A summary for each pull request in turn, or ``None`` if GitHub did not answer."""
+    prediction: JsonObject | None = None
+    """A ``MergePrediction`` as JSON. Its type needs the state, which each command would then have to import."""
+    comments: JsonObject | None = None
+    """A ``CommentReport`` as JSON."""

@@ -1,0 +1,83 @@
+"""Defines the pull request that the guards of a merge judge, and the verdicts that they can give."""
+
+from collections.abc import Iterable
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import MergeNote, MergeRequest, MergeStage, PinnedPull
+
+
+@dataclass(frozen=True, slots=True)
+class Hold:
+    """The verdict that a pull request is not merged now. It waits in the stage ``WAITING``, and stops in any other."""
+
+    stage: MergeStage
+    note: MergeNote | None = None
+
+    @property
+    def is_wait(self) -> bool:
+        return self.stage is MergeStage.WAITING
+
+
+WAIT = Hold(MergeStage.WAITING)
+"""A wait that ends by itself in a moment, and so needs no explanation."""
+
+
+@dataclass(frozen=True, slots=True)
+class Merged:
+    """The verdict that the pull request is merged already, which left ``commit`` on its base."""
+
+    commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class MarkReady:
+    """The step that marks a draft as ready for review."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReadyToMerge:
+    """The step that merges the pull request, while ``base_commit`` is the newest commit of its base."""
+
+    base_commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class AnnouncedCommit:
+    """The step that lets a request cover a new head, which only moves the announced pins or merges the base."""
+
+    commit: str
+    merges_base: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class UpdateBranch:
+    """The step that has GitHub merge the base into a branch that must be up to date."""
+
+
+Verdict = Hold | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
+
+
+@dataclass(frozen=True, slots=True)
+class MergeCandidate:
+    """One pull request of a request to merge, with all that is needed to judge it."""
+
+    request: MergeRequest
+    pinned: PinnedPull
+    audience: Audience
+    """An audience that may see everything."""
+    now: Instant
+
+    def list_merged_pulls(self) -> list[IssueId]:
+        """List the pull requests of the request that are merged into a default branch."""
+        return _select_for_default_branch(self.request.pulls, MergeStage.MERGED)
+
+    def list_waiting_ahead(self) -> list[IssueId]:
+        """List the pull requests before this one in the request that still wait to merge into a default branch."""
+        ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
+        return _select_for_default_branch(ahead, MergeStage.WAITING)
+
+
+def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
+    return [pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch]

@@ -1,0 +1,75 @@
+"""Applies ``--despite-checks-of``, and writes the command that overrides the checks of a pull request."""
+
+from collections.abc import Collection, Iterable
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, ItemState
+from bot.features.pulls.merging.pin_choice import list_unforced_waits
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, PinnedPull
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+
+
+@dataclass(frozen=True, slots=True)
+class Waivers:
+    """Whose checks a request overrides."""
+
+    of_all: bool = False
+    named: Collection[IssueId] = ()
+
+
+def waive_checks(pulls: Iterable[PinnedPull], waived: Collection[IssueId]) -> tuple[PinnedPull, ...]:
+    """Return ``pulls``, of which those in ``waived`` are to be merged despite their checks."""
+    return tuple(replace(pinned, despite_checks=pinned.pull in waived) for pinned in pulls)
+
+
+def list_stray_waivers(waived: Iterable[IssueId], pulls: Collection[IssueId], state: State) -> tuple[IssueId, ...]:
+    """List the ``waived`` items that are not among ``pulls``. Merged ones may stay, so a command can be repeated."""
+    return tuple(item for item in waived if item not in pulls and not has_state(item, ItemState.MERGED, state))
+
+
+def _list_requested_items(pull: IssueId, audience: Audience) -> list[IssueId]:
+    return [
+        asked
+        for asked, request in MERGE_REQUESTS.of(audience.state).items()
+        if audience.can_see_item(asked) and any(pinned.pull == pull for pinned in request.pulls)
+    ]
+
+
+def find_requested_item(pull: IssueId, audience: Audience) -> IssueId:
+    """Return the plan or pull request of the last visible request with ``pull``, or else ``pull`` itself."""
+    requests = MERGE_REQUESTS.of(audience.state)
+    return max(_list_requested_items(pull, audience), key=lambda asked: requests[asked].entry, default=pull)
+
+
+def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | None = None) -> str:
+    """Write the command that repeats the last request with ``pull``, and merges that one despite its checks.
+
+    With ``item``, it is a new request for that. Readers on GitHub get a comment for the thread of the request,
+    and others a command for the terminal.
+    """
+    state = audience.state
+    requests = MERGE_REQUESTS.of(state)
+    item = item or find_requested_item(pull, audience)
+    is_comment = audience.where is not None
+
+    def format_item(named: IssueId) -> str:
+        ref = get_issue_ref(state, named)
+        return str(ref) if is_comment else f'"{ref}"'
+
+    command = "/ecos merge" if is_comment else f"ecos merge {format_item(item)}"
+    if item in requests and list_unforced_waits(requests[item].pulls, state):
+        command += " --wait-for-pins"
+    if item == pull:
+        return f"{command} --despite-checks"
+    options = [
+        f"--despite-checks-of {format_item(pinned.pull)}"
+        for pinned in (
+            requests[item].pulls if item in _list_requested_items(pull, audience) else [PinnedPull(pull, "", "")]
+        )
+        if pinned.pull == pull or (pinned.despite_checks and pinned.stage is not MergeStage.MERGED)
+        if audience.can_see_item(pinned.pull)
+    ]
+    return " ".join((command, *options))

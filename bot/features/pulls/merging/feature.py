@@ -1,0 +1,25 @@
+"""Declares the feature that merges pull requests in order."""
+
+from bot.features.pulls.merging import commands, landing_facts, plan_closing, rules, write
+from bot.features.pulls.merging.facts import FOLDS
+from bot.features.pulls.merging.landing_worker import LandingWatcher
+from bot.features.pulls.merging.replies import MESSAGE_RENDERERS
+from bot.features.pulls.merging.texts import LOG_DESCRIPTIONS
+from bot.features.pulls.merging.worker import MergeWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+
+MERGING = Feature(
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
+    folds=(*FOLDS, *landing_facts.FOLDS),
+    tables=(MERGE_REQUESTS, LANDINGS),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS, plan_closing.LOG_DESCRIPTION),
+    write_kinds=(write.WRITE, plan_closing.WRITE),
+    receipt_handlers=(write.RECEIPT,),
+    rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),
+    decision_inputs=(commands.NEEDS, rules.NEEDS),
+    workers=(MergeWatcher, LandingWatcher),
+)

@@ -1,0 +1,123 @@
+"""Decides what the list of a merge announces about the users outside it, and so what a request covers. Pure."""
+
+from collections.abc import Callable, Iterable, Sequence
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.pulls.merging.testers import describe_test_job, is_offer_for_job
+from bot.orchestrator.jobs.job import Job, TestedCommands
+from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_tests_of_user
+from bot.state.feature_tables.merges import OutsideUser, PinnedPull, UntestedReason
+from bot.state.feature_tables.uses import list_uses
+from bot.state.model import State
+from bot.state.visibility import may_show_code
+from bot.work.graph import find_reachable
+from bot.work.outside_users import find_followers, list_outside_users
+
+USER_TEST_KIND = "user_test"
+_ANY_GAP = MergeTestGap(outcome=MergeTestOutcome.BASE_FAILS)
+
+
+def add_outside_users(
+    pulls: Sequence[PinnedPull],
+    state: State,
+    is_named: Callable[[RepoId], bool],
+    own_offers: Sequence[MergeTestOffer] = (),
+) -> tuple[PinnedPull, ...]:
+    """Return ``pulls`` with the users of their repositories that none of them adapts.
+
+    ``is_named`` says whether the list may name a repository. ``own_offers`` are those of the command that asks.
+    """
+    uses = list_uses(state)
+    inside = {pinned.pull.repo for pinned in pulls if not pinned.is_for_side_branch}
+    stored = MERGE_TEST_OFFERS.of(state)
+    offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
+
+    def describe_follower(repo: RepoId, pinned: PinnedPull) -> OutsideUser:
+        user = OutsideUser(repo, follows_branch=True, tester=_choose_tester(repo, pinned, pulls, offers, state))
+        # The list promises no test of a hidden user. It cannot name its failure either, which therefore always stops.
+        return _add_last_results(user, pinned.head, state) if is_named(repo) else replace(user, gap=_ANY_GAP)
+
+    def add_users(pinned: PinnedPull) -> PinnedPull:
+        followers = find_followers(pinned.pull.repo, uses)
+        # A pull request that does not depend on the library's was not tested with it, and may stop after its merge.
+        adapted = {pull.repo for own in pulls if own.pull.repo == pinned.pull.repo for pull in own.dependents}
+        covered = inside - (followers - adapted)
+        users = tuple(
+            describe_follower(repo, pinned) if repo in followers else OutsideUser(repo)
+            for repo in list_outside_users(pinned.pull.repo, covered, uses, state)
+        )
+        return replace(pinned, outside_users=users)
+
+    return tuple(pinned if pinned.is_for_side_branch else add_users(pinned) for pinned in pulls)
+
+
+def list_pulls_reaching(
+    user: RepoId, pinned: PinnedPull, pulls: Sequence[PinnedPull], state: State
+) -> list[PinnedPull]:
+    """List those ``pulls`` that merge together with ``pinned`` and whose code ``user`` will get, in order."""
+    uses = list_uses(state)
+    dependents = {other.pull: other.dependents for other in pulls}
+
+    def list_neighbours(pull: IssueId) -> list[IssueId]:
+        return [other for other in dependents if other in dependents[pull] or pull in dependents[other]]
+
+    family = {pinned.pull, *find_reachable(pinned.pull, list_neighbours)}
+    related = [other for other in pulls if other.pull in family and not other.is_for_side_branch]
+    followed = [pinned, *(other for other in related if user in find_followers(other.pull.repo, uses))]
+    repos = {other.pull.repo for other in followed} | {pin.repo for other in followed for pin in other.pins}
+    return [other for other in related if other.pull.repo in repos]
+
+
+def describe_user_job(pull: IssueId, user: RepoId, tester: str, pulls: Iterable[IssueId], state: State) -> Job:
+    """Describe the job of ``tester`` that tests ``user`` with the code of ``pulls``, of which ``pull`` waits for it."""
+    others = [other for other in pulls if other != pull]
+    repos = frozenset([user, pull.repo, *(other.repo for other in others)])
+    return replace(
+        describe_test_job(pull, tester, state, others),
+        kind=USER_TEST_KIND,
+        repos=repos,
+        own_repos=repos,
+        commands=TestedCommands(str(state.repositories[user].snapshot.name), digest=""),
+    )
+
+
+def list_finding_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId], bool]) -> set[str]:
+    """Return a key for each failure and gap of the named ``users``. A request covers only those that were shown."""
+    named = [user for user in users if is_named(user.repo)]
+    keys = {f"{user.repo}:failed:{user.failed_at}" for user in named if user.failed_at}
+    keys |= {f"{user.repo}:untested" for user in named if user.follows_branch and not (user.tester or user.failed_at)}
+    return keys | {f"{user.repo}:{key}" for user in named if user.gap for key in user.gap.keys}
+
+
+def _choose_tester(
+    user: RepoId, pinned: PinnedPull, pulls: Sequence[PinnedPull], offers: Sequence[MergeTestOffer], state: State
+) -> str:
+    """Return a profile that has a test command for ``user`` and may run the change there, or "" if none has."""
+    reaching = list_pulls_reaching(user, pinned, pulls, state)
+    for other in reaching:
+        if other.test_plan.untested is UntestedReason.UNTRUSTED or not may_show_code(state, other.pull.repo, user):
+            return ""
+    name = str(state.repositories[user].snapshot.name)
+    own_profile = pinned.test_plan.profile
+    if own_profile and all(offer.profile != own_profile for offer in offers):
+        # Its runner is away. The merge waits for it, and it then says whether it has a command.
+        patterns = (RepositoryPattern("*", has_tests=True),)
+        offers = (*offers, MergeTestOffer(own_profile, patterns, has_wrapper=True))
+    else:
+        offers = sorted(offers, key=lambda offer: offer.profile != own_profile)
+    for offer in offers:
+        job = describe_user_job(pinned.pull, user, offer.profile, (other.pull for other in reaching), state)
+        if offer.covers(name) and is_offer_for_job(offer, job, state, has_wrapper=bool(offer.has_wrapper)):
+            return offer.profile
+    return ""
+
+
+def _add_last_results(user: OutsideUser, head: str, state: State) -> OutsideUser:
+    """Return ``user`` with its failure at the commit ``head``, or else with what its last test has not compared."""
+    tests = list_tests_of_user(user.repo, state)
+    with_head = next((test for test in tests if any(head in files.commits for files in test.files)), None)
+    if with_head and with_head.outcome is MergeTestOutcome.FAILED:
+        return replace(user, failed_at=with_head.entry, failures=with_head.failures)
+    return replace(user, gap=tests[0].gap) if tests and user.tester else user

@@ -1,0 +1,85 @@
+"""Lets a library merge only if its followers have no new failure and no gap that the list did not name.
+
+Its coroutines raise Outage.
+"""
+
+from collections.abc import Sequence
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import PinStage
+from bot.features.pulls.merging.candidate import Hold, MergeCandidate
+from bot.features.pulls.merging.outside.announcing import list_pulls_reaching
+from bot.features.pulls.merging.tested import FilesAfterMerges
+from bot.github.pulls import Send
+from bot.state.feature_tables.merge_tests import (
+    MergeTest,
+    MergeTestOutcome,
+    find_last_user_test_entry,
+    list_tests_of_user,
+)
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, OutsideUser, PinnedPull, UserTestOrder
+from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
+from bot.state.feature_tables.uses import list_uses
+from bot.state.model import State
+from bot.work.outside_users import find_followers
+
+
+async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Hold | None:
+    """Return the wait for the test of a user outside the merge or the stop after all tests, or ``None`` to go on."""
+    pinned = candidate.pinned
+    request = candidate.request
+    state = candidate.audience.state
+    due = [user for user in pinned.outside_users if user.tester and not user.failed_at]
+    if not due or request.ignores_checks(pinned):
+        return None
+    if find_pin_stage(pinned.pull, pinned.head, state) not in (None, PinStage.UNMERGED):
+        return None  # Its pins hold the merge, and may bring another head.
+    followers = find_followers(pinned.pull.repo, list_uses(state))
+    stopping = []
+    for user in due:
+        if user.repo not in followers:  # It has got a pin since the request, or ecos no longer serves it.
+            continue
+        reaching = list_pulls_reaching(user.repo, pinned, request.pulls, state)
+        waiting = [other for other in reaching if other.stage is MergeStage.WAITING]
+        files = FilesAfterMerges(candidate, waiting, send, base_commit)
+        test = await _find_current_test(user, waiting, files, candidate)
+        if test is None:
+            order = _build_order(user, reaching, state)
+            return Hold(MergeStage.WAITING, MergeNote(MergeCause.TEST_DUE, user_test=order))
+        if test.outcome is MergeTestOutcome.FAILED:
+            stopping.append(replace(user, failed_at=test.entry, failures=test.failures, gap=None))
+        elif test.gap and not test.gap.is_covered_by(user.gap):
+            stopping.append(replace(user, gap=test.gap))
+    note = MergeNote(MergeCause.TEST_FAILED, users=tuple(stopping))
+    return Hold(MergeStage.CHECKS_FAILED, note) if stopping else None
+
+
+async def _find_current_test(
+    user: OutsideUser, pulls: Sequence[PinnedPull], files: FilesAfterMerges, candidate: MergeCandidate
+) -> MergeTest | None:
+    """Find the test since the request in which ``user`` had exactly what the merges of ``pulls`` will give."""
+    state = candidate.audience.state
+    has_unmoved_pins = any(list_stand_ins(pinned.pull, pinned.head, state) for pinned in pulls)
+    libraries = {pinned.pull.repo for pinned in pulls}
+    for test in list_tests_of_user(user.repo, state):
+        if test.entry < candidate.request.entry or not libraries <= {row.repo for row in test.files}:
+            continue
+        if test.gap and test.gap.outcome:  # The runner may not even have got the files.
+            return test
+        if (has_unmoved_pins or not test.has_stand_ins) and await files.matches(test):
+            return test
+    return None
+
+
+def _build_order(user: OutsideUser, reaching: Sequence[PinnedPull], state: State) -> UserTestOrder:
+    uses = list_uses(state)
+    changed = {pinned.pull.repo for pinned in reaching}
+    downstream = {repo for library in changed for repo in find_followers(library, uses)} - {user.repo}
+    between = {repo for repo in downstream if user.repo in find_followers(repo, uses)}
+    return UserTestOrder(
+        user=user.repo,
+        tester=user.tester,
+        libraries=tuple(sorted(changed | between)),
+        heads=tuple((pinned.pull, pinned.head) for pinned in reaching if pinned.stage is MergeStage.WAITING),
+        after=find_last_user_test_entry(user.repo, state),
+    )

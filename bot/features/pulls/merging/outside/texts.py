@@ -1,0 +1,142 @@
+"""Words the users outside a merge for every view. A hidden one is neither named nor counted. Pure."""
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language, RepoId
+from bot.features.pulls.merging.dependencies import list_issues_of_pull
+from bot.features.pulls.merging.tested_texts import describe_failures
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.merges import OutsideUser, PinnedPull
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_readers_know
+from bot.text.templates import Markdown, MessageTemplates
+from bot.work.outside_users import list_open_work
+
+TEXTS = MessageTemplates(__file__)
+MAX_NAMED_UNREAD_REPOS = 5
+
+
+@dataclass(frozen=True, slots=True)
+class MissingIssues:
+    """The repositories for which ``ecos split`` can add an issue to ``plan``."""
+
+    plan: IssueId
+    repos: tuple[RepoId, ...]
+
+
+def describe_outside_users(
+    pulls: Iterable[PinnedPull], audience: Audience, language: Language
+) -> dict[IssueId, Markdown]:
+    """Say what the merge of each of ``pulls`` may do to its outside users, in the words after its name."""
+    pulls = [pinned for pinned in pulls if not pinned.is_for_side_branch]
+    warnings = {pinned.pull: _describe_users(pinned, audience, language) for pinned in pulls if pinned.outside_users}
+    for pull, unread in _map_unread_repos([pinned.pull for pinned in pulls], audience).items():
+        warnings[pull] = TEXTS[language].unread_manifests(
+            known_users=warnings.get(pull) or "",
+            names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
+            more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
+        )
+    return {pull: words for pull, words in warnings.items() if words}
+
+
+def explain_user_stop(
+    users: Sequence[OutsideUser], pull: IssueId, audience: Audience, language: Language
+) -> Markdown | None:
+    """Say that the tests of ``users`` have stopped the merge of ``pull``, unless all of them are hidden."""
+    named = [user for user in users if audience.can_name_repo(user.repo)]
+    if not named:
+        return None
+    return TEXTS[language].stopped(
+        findings=Markdown(" ").join(_describe_findings(named, audience, language)),
+        pull=str(get_issue_ref(audience.state, pull)),
+        how_to_add=_say_how_to_add([user for user in named if user.failed_at], pull, audience, language),
+    )
+
+
+def find_missing_issues(users: Iterable[OutsideUser], pull: IssueId, audience: Audience) -> MissingIssues | None:
+    """Return those ``users`` that have no open work in the plan of ``pull``, and that its readers may know of."""
+    if (plan := _find_plan(pull, audience)) is None:
+        return None
+    at_work = _list_repos_at_work(plan, audience)
+    visible = (user.repo for user in users if audience.can_name_repo(user.repo) and user.repo not in at_work)
+    repos = tuple(repo for repo in visible if may_readers_know(audience.state, repo, plan.repo))
+    return MissingIssues(plan, repos) if repos else None
+
+
+def _map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, list[RepoId]]:
+    """Map each of ``pulls`` that may have unknown users to the repositories whose manifests would tell."""
+    state = audience.state
+    summaries = MANIFEST_SUMMARIES.of(state)
+    if not summaries:  # This installation reads no manifests, so no list promises to name users.
+        return {}
+    unread = [*filter(audience.can_name_repo, list_unread_repositories(state))]
+    inside = {pull.repo for pull in pulls}
+    outside = [repo for repo in unread if repo not in inside]
+    uses = list_uses(state) if outside else []
+    libraries = {use.library for use in uses if audience.can_name_repo(use.user)}
+    libraries.update(repo for repo, summary in summaries.items() if summary.packages)
+    of_libraries = {pull: outside for pull in pulls if outside and pull.repo in libraries}
+    return of_libraries | {pull: [pull.repo] for pull in pulls if pull.repo in unread}
+
+
+def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    plan = _find_plan(pinned.pull, audience)
+    at_work = _list_repos_at_work(plan, audience) if plan else set()
+    visible = [user for user in pinned.outside_users if audience.can_name_repo(user.repo)]
+    pinning = [user for user in visible if not user.follows_branch and user.repo not in at_work]
+    followers = [user for user in visible if user.follows_branch]
+    if not (pinning or followers):
+        return None
+    unproven = [user for user in followers if not user.failed_at]
+    tested = [user for user in unproven if user.tester and not pinned.despite_checks]
+    return TEXTS[language].outside_users(
+        findings=Markdown(" ").join(_describe_findings(followers, audience, language)),
+        tested=_list_names(tested, audience),
+        unchecked=_list_names((user for user in unproven if user not in tested), audience),
+        pinning=_list_names(pinning, audience),
+        despite_checks=pinned.despite_checks,
+        how_to_add=_say_how_to_add(visible, pinned.pull, audience, language),
+    )
+
+
+def _describe_findings(users: Iterable[OutsideUser], audience: Audience, language: Language) -> Iterator[Markdown]:
+    say = TEXTS[language]
+    for user in users:
+        name = audience.render_repo_name(user.repo)
+        if user.failed_at:
+            yield say.failure(name=name, failures=describe_failures(user.failures, audience, language))
+        elif gap := user.gap:
+            may_read = audience.may_read_code(user.repo)
+            commands = [(may_read and audience.words(command.words)) or "…" for command in gap.commands]
+            yield say.gap(name=name, outcome=gap.outcome.value if gap.outcome else "", commands=commands)
+
+
+def _say_how_to_add(users: Iterable[OutsideUser], pull: IssueId, audience: Audience, language: Language) -> Markdown:
+    if (missing := find_missing_issues(users, pull, audience)) is None:
+        return Markdown("")
+    state = audience.state
+    return TEXTS[language].how_to_add(
+        plan=str(get_issue_ref(state, missing.plan)),
+        repositories=",".join(sorted(str(state.repositories[repo].snapshot.name) for repo in missing.repos)),
+        is_comment=audience.where is not None,
+    )
+
+
+def _list_names(users: Iterable[OutsideUser], audience: Audience) -> list[Markdown]:
+    return sorted(audience.render_repo_name(user.repo) for user in users)
+
+
+def _find_plan(pull: IssueId, audience: Audience) -> IssueId | None:
+    """Find the plan whose joint run has ``pull``, or else the nearest open one above its issues."""
+    own_items = (*sorted(list_issues_of_pull(pull, audience.state)), pull)
+    plans = [member.plan for member in list_pull_members(pull, audience.state).values()]
+    for item in filter(audience.can_see_item, own_items):
+        plans += (above for above in audience.work.find_ancestors(item) if above not in own_items)
+    return next((plan for plan in plans if audience.can_see_item(plan) and audience.is_open(plan)), None)
+
+
+def _list_repos_at_work(plan: IssueId, audience: Audience) -> set[RepoId]:
+    return {item.repo for item in list_open_work(plan, audience.work)}

@@ -1,0 +1,94 @@
+"""Decides which trial of its pins a request covers for each pull request, and which of them wait for a person. Pure."""
+
+from collections.abc import Iterable, Sequence
+from hashlib import sha256
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, PinKind, PinStage
+from bot.record.pins import PinFate, TriedPin
+from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.pin_trials import find_last_trial
+from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
+from bot.state.model import State
+from bot.work.graph import find_reachable
+
+
+def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool = False) -> tuple[PinnedPull, ...]:
+    """Return ``pulls``, each with its last trial, and with whether it waits for the pins that need a person."""
+    tried = {pinned.pull: replace(pinned, trial=find_last_trial(pinned.pull, pinned.head, state)) for pinned in pulls}
+    verdicts = {pull: do_old_pins_pass(pinned, state) for pull, pinned in tried.items()}
+    waiting = {
+        pull
+        for pull, pinned in tried.items()
+        if pinned.pins and (wait_for_pins or verdicts[pull] is False or any(pin.release for pin in pinned.pins))
+    }
+
+    def list_tried_together(pull: IssueId) -> list[IssueId]:
+        related = (other for other in tried if other in tried[pull].dependents or pull in tried[other].dependents)
+        return [other for other in related if verdicts[other] is not None]
+
+    # A trial moves all pins, or keeps all that need a person. No mixture of the two was tested.
+    waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}
+    return tuple(replace(pinned, awaits_pins=pull in waiting) for pull, pinned in tried.items())
+
+
+def list_unforced_waits(pulls: Sequence[PinnedPull], state: State) -> set[IssueId]:
+    """List those ``pulls`` of a request that wait for their pins, and would not in a new request without options."""
+    bare = [
+        replace(pinned, pins=tuple(replace(pin, release="") for pin in pinned.pins))
+        for pinned in pulls
+        if pinned.stage is not MergeStage.MERGED
+    ]
+    waiting = {pinned.pull for pinned in pulls if pinned.awaits_pins}
+    return waiting & {pinned.pull for pinned in plan_pins(bare, state) if not pinned.awaits_pins}
+
+
+def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
+    """List what becomes of each pin, as far as that is known. An indirect one counts only if a runner has found it."""
+    fates = [*pinned.trial.pins] if pinned.trial else []
+    tried = {pin.repo for pin in fates}
+    obstacle = find_obstacle_for_person(pinned, state)
+    held = obstacle.libraries if obstacle else ()
+    for pin in pinned.pins:
+        if pin.repo not in tried and (pin.repo in held or not pin.is_indirect):
+            fate = PinFate.RELEASE if pin.kind is PinKind.RELEASE else PinFate.MOVES
+            fates.append(TriedPin(pin.repo, pin.package, fate))
+    held_fate = PinFate.RELEASE if obstacle and obstacle.stage is PinStage.RELEASE else PinFate.UNMOVABLE
+    return [replace(pin, fate=held_fate) if pin.repo in held else pin for pin in fates]
+
+
+def may_keep_pins(pinned: PinnedPull, state: State) -> bool:
+    """Return whether a pin is expected to need a person, and the request would not wait for it."""
+    has_failed = pinned.trial is not None and pinned.trial.has_failed
+    return not (pinned.awaits_pins or has_failed) and any(pin.needs_person for pin in list_pin_fates(pinned, state))
+
+
+def do_old_pins_pass(pinned: PinnedPull, state: State) -> bool | None:
+    """Return whether the tests pass if the pins that need a person stay, or None if no such pin is known."""
+    if obstacle := find_obstacle_for_person(pinned, state):
+        return obstacle.do_old_pins_pass
+    return pinned.trial.do_old_pins_pass if pinned.trial else None
+
+
+def find_obstacle_for_person(pinned: PinnedPull, state: State) -> PinObstacle | None:
+    """Return the release or the move by hand that the real move has lacked. That is newer than any trial."""
+    obstacle = get_pull_tests(pinned.pull, state).obstacle
+    if obstacle is None or obstacle.head != pinned.head or not pinned.pins:
+        return None
+    is_unmovable = obstacle.stage is PinStage.FAULT and obstacle.command is None
+    return obstacle if is_unmovable or obstacle.stage is PinStage.RELEASE else None
+
+
+def digest_findings(pinned: PinnedPull, state: State) -> str:
+    """Return a digest of what a person must have seen of the trial. It is empty if the pins simply move."""
+    trial = pinned.trial
+    if trial is None:
+        return ""
+    findings = (
+        [pin for pin in trial.pins if pin.needs_person],
+        trial.changes,
+        trial.stale_files,
+        trial.needs_review,
+        do_old_pins_pass(pinned, state) is False,
+    )
+    return sha256(repr(findings).encode()).hexdigest() if any(findings) else ""

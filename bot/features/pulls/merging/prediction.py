@@ -1,0 +1,198 @@
+"""Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.basics.vocabulary import Index, IssueId, RepoId
+from bot.features.pulls.merging.candidate import WAIT, MergeCandidate
+from bot.features.pulls.merging.caveats import MergeCaveat, list_stored_caveats
+from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
+from bot.features.pulls.merging.dependencies import map_dependents
+from bot.features.pulls.merging.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.fact_reader import FactReader
+from bot.features.pulls.merging.judge import judge_merge
+from bot.features.pulls.merging.listing import MergeListing, fetch_merge_listing, judge_completion
+from bot.features.pulls.merging.outages import read_without_failing_repos
+from bot.features.pulls.merging.outside.announcing import add_outside_users
+from bot.features.pulls.merging.pin_choice import plan_pins
+from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
+from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, Reading
+from bot.features.pulls.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
+from bot.features.pulls.merging.stored_facts import collect_pull_facts, collect_stored_facts
+from bot.features.pulls.merging.testers import mark_late_tests, preview_merge_test
+from bot.github.read_round import ReadRound
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
+from bot.state.feature_tables.repairs import is_open_same_repo_pull
+from bot.state.feature_tables.uses import find_users, list_unread_repositories
+from bot.state.model import State
+
+
+def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
+    """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
+    state = audience.state
+    pulls = sort_for_merging(find_open_pulls(item, audience), audience)
+    outsiders = [pull for pull in pulls if pull != item and is_by_outsider(pull, state)]
+    refused = {pull: LeftOut(pull, OmissionReason.OUTSIDER) for pull in outsiders}
+    for pull in pulls:
+        if dropped := list_dropped_issues(pull, state):
+            refused.setdefault(pull, LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped)))
+    branches = BRANCHES.of(state)
+    side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
+    selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
+    dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
+    pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
+    merge = _imagine_request(item, pinned_pulls, audience, None)
+    return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
+
+
+def list_caveats_from_state(
+    item: IssueId, prediction: MergePrediction, audience: Audience
+) -> tuple[tuple[MergeCaveat, ...], bool]:
+    """Return the warnings that need no call to GitHub, and whether all work is merged already."""
+    missing, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
+    return (*list_stored_caveats(prediction.listed, audience.state), *missing), is_merged
+
+
+async def fetch_prediction(
+    item: IssueId,
+    listing: MergeListing,
+    audience: Audience,
+    reads: ReadRound,
+    *,
+    requester: Actor | None = None,
+    waivers: Waivers | None = None,
+    is_thorough: bool = False,
+) -> MergePrediction:
+    """Predict the merge of ``listing`` from what GitHub shows now. Raises Outage.
+
+    The ``waivers`` are by default those of the request that is under way. If it ``is_thorough``, which takes many
+    more requests, it also names a usual check that has not come, and asks about those around a pull request.
+    """
+    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
+    merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
+    reader = FactReader(merge, audience, reads, with_history=is_thorough)
+    conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
+
+    async def read_facts(pull: IssueId) -> None:
+        for reading in (Reading.PULL, Reading.DROPPED_WORK, Reading.LANDINGS):
+            await reader.read(pull, reading)
+        facts = merge.pulls[pull]
+        if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
+            facts = replace(facts, shown=replace(facts.shown, mergeable=False))
+        # One that is not listed would get a request of its own, for the head and base that it has now.
+        merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
+        if is_thorough or pull in listing.pulls:
+            await reader.read(pull, Reading.RIGHTS)
+        if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+            await reader.read(pull, Reading.CHECKS)
+
+    own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
+    readable = (pull for pull in merge.pulls if pull.repo not in listing.unreadable)
+    pulls = [pull for pull in readable if is_thorough or pull in own_pulls]
+    if pulls and pulls[0] in listing.pulls:  # Readers side by side would each ask for the App's rights.
+        await reader.read(pulls[0], Reading.RIGHTS)
+    await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
+    for pull in pulls:  # A read ahead hides an outage.
+        await read_facts(pull)
+    unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    return MergePrediction(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
+
+
+async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
+    """List and predict a merge of ``item`` for ``ecos plan``. Raises Outage."""
+
+    async def read(unreadable: Collection[RepoId]) -> MergePrediction:
+        listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+        return await fetch_prediction(item, listing, audience, reads, is_thorough=True)
+
+    return await read_without_failing_repos(item, audience, reads, read)
+
+
+def _imagine_request(
+    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, waivers: Waivers | None
+) -> MergeFacts:
+    """Return the stored facts of a new request. For a pull request, it also has those around it."""
+    state = audience.state
+    waivers = waivers or _find_waivers_in_force(item, state)
+    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) else ()
+    pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
+    pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
+    request = MergeRequest(
+        by=DASHBOARD_OPERATOR,
+        at=max(audience.now or state.recorded_at, state.recorded_at),
+        pulls=waive_checks(plan_pins(pulls.values(), state), waivers.named),
+        despite_checks=waivers.of_all,
+        entry=Index(state.applied_index + 1),
+    )
+    if around:
+        return _collect_facts_one_by_one(request, {step.item: step for step in around}, audience)
+    return replace(collect_stored_facts(request, audience, request.at), is_on=True)
+
+
+def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None or not request.waiting_pulls:
+        return Waivers()
+    return Waivers(request.despite_checks, [pinned.pull for pinned in request.pulls if pinned.despite_checks])
+
+
+def _collect_facts_one_by_one(
+    request: MergeRequest, steps: Mapping[IssueId, MergeStep], audience: Audience
+) -> MergeFacts:
+    """Collect the facts of pull requests that each get a request of their own, and so hold back no dependency."""
+    pulls: dict[IssueId, PullFacts] = {}
+    for pinned in request.pulls:
+        facts = collect_pull_facts(MergeCandidate(replace(request, pulls=(pinned,)), pinned, audience, request.at))
+        needed = steps[pinned.pull].first if pinned.pull in steps else ()
+        closers = (closer for item in needed for closer in audience.work.get_neighbours(item).closed_by)
+        ahead = tuple(pull for pull in sorted({*needed, *closers}) if pull in pulls)
+        pulls[pinned.pull] = replace(facts, awaited=ahead, needs=ahead, has_unmet_obstacle=False) if ahead else facts
+    return MergeFacts(request=request, pulls=pulls, now=request.at)
+
+
+def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+    """Return ``pull`` as a request would have it, from what ecos has read."""
+    head = audience.state.head_commits.get(pull, "")
+    may_update = is_open_same_repo_pull(pull, audience.state)
+    pins = list_unmoved_pins(pull, head, audience.state)
+    return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
+
+
+def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
+    """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read."""
+    state = audience.state
+    dependents = map_dependents(listed, audience)
+    stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
+    branches = BRANCHES.of(state)
+    # Only GitHub knows whether a branch must be up to date.
+    pulls = tuple(
+        replace(
+            pinned,
+            may_update=False,
+            is_for_side_branch=pinned.pull in branches and bool(branches[pinned.pull].base),
+            test_plan=preview_merge_test(pinned.pull, pinned.head, state),
+        )
+        for pinned in stored
+    )
+    return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
+
+
+def foresee_outside_users(listed: Sequence[IssueId], audience: Audience) -> list[PinnedPull]:
+    """Return ``listed`` with the outside users that a bare request would name, or nothing if there can be none."""
+    visible = [*filter(audience.can_see_item, listed)]
+    if not (find_users(audience.state, {pull.repo for pull in visible}) or list_unread_repositories(audience.state)):
+        return []
+    return [*pin_stored_pulls(visible, audience)]
+
+
+def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:
+    """List the judge's holds, and a plain wait for those in which GitHub has yet to look for conflicts."""
+    holds = {pull: hold or (WAIT if pull in unsure else None) for pull, hold in judge_merge(merge).items()}
+    return tuple(HeldPull(pull, hold.stage, hold.note) for pull, hold in holds.items() if hold)

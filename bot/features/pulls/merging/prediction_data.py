@@ -1,0 +1,61 @@
+"""Defines the prediction of a merge. It is sent to the terminal, and stored with the reply to ``/ecos plan``."""
+
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+
+
+class OmissionReason(StrEnum):
+    """Why a pull request of a plan is left out."""
+
+    OUTSIDER = "outsider"
+    JOINED_LATER = "joined-later"
+    WAITS = "waits"
+    DROPPED_WORK = "dropped-work"
+    BRANCH_RED = "branch-red"
+    """Unused. It is in the published format of the log."""
+
+
+@dataclass(frozen=True, slots=True)
+class LeftOut:
+    """A pull request of a plan that a request to merge leaves out, with the reason."""
+
+    pull: IssueId
+    why: OmissionReason
+    waits_for: tuple[IssueId, ...] = ()
+    """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
+    dropped: tuple[IssueId, ...] = ()
+    """The dropped issues whose work it still has."""
+    unreadable: IssueId | None = None
+    """The pull request for which GitHub keeps failing: this one, or one that depends on it."""
+
+
+@dataclass(frozen=True, slots=True)
+class HeldPull:
+    """A pull request whose merge will wait, or stop in another ``stage``."""
+
+    pull: IssueId
+    stage: MergeStage
+    note: MergeNote | None = None
+
+    @property
+    def is_notable(self) -> bool:
+        """Whether the hold is more than a wait for its turn, which the order shows."""
+        return self.note is None or self.note.cause is not MergeCause.TURN
+
+
+@dataclass(frozen=True, slots=True)
+class MergePrediction:
+    """What a request to merge would do if somebody made it now."""
+
+    listed: tuple[IssueId, ...]
+    """The pull requests that the request would have, in order."""
+    left_out: tuple[LeftOut, ...]
+    held: tuple[HeldPull, ...]
+    """Those of them that would wait or stop. For a single pull request, also those around it."""
+    asked_github: bool = False
+
+    def will_stop(self, pull: IssueId) -> bool:
+        return any(held.pull == pull and held.stage is not MergeStage.WAITING for held in self.held)

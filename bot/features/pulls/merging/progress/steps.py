@@ -1,0 +1,146 @@
+"""Says how far each step of a pull request's merge has got. A step counts as passed only on evidence."""
+
+from bot.basics.vocabulary import Language, PinStage
+from bot.features.pulls.merging.arguments import MergeStepName, MergeStepRow, MergeStepState
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
+from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests
+from bot.state.model import State
+from bot.text.templates import MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+
+_TEST_CAUSES = (MergeCause.TEST_DUE, MergeCause.TEST_FAULT, MergeCause.TEST_FAILED, MergeCause.TEST_CONFLICT)
+_PIN_CAUSES = (MergeCause.PINS_FAILED, MergeCause.PINS_CHANGED)
+_CHECK_CAUSES = (
+    MergeCause.CHECKS_FAILED,
+    MergeCause.CHECKS_UNFINISHED,
+    MergeCause.CHECKS_RUNNING,
+    MergeCause.CHECKS_MISSING,
+    MergeCause.CHECKS_SKIPPED,
+    MergeCause.CHECKS_TO_RERUN,
+    MergeCause.CHECKS_UNREADABLE,
+    MergeCause.REQUIRED_CHECKS_OPEN,
+    MergeCause.REQUIRED_CHECKS_FAILED,
+    MergeCause.WORKFLOW_INVALID,
+    MergeCause.UNSTABLE,
+)
+_CAUSES_AFTER_CHECKS = (MergeCause.DEPENDENT_PENDING, MergeCause.NO_WORKFLOW_RIGHT)
+_STATE_BY_HEALTH = {
+    BranchHealth.UNREAD: MergeStepState.RUNNING,
+    BranchHealth.PENDING: MergeStepState.RUNNING,
+    BranchHealth.RED: MergeStepState.HELD,
+    BranchHealth.UNTESTED: MergeStepState.HELD,
+    BranchHealth.FINE: MergeStepState.PASSED,
+}
+
+
+def list_merge_steps(
+    pinned: PinnedPull, request: MergeRequest, state: State, language: Language
+) -> tuple[MergeStepRow, ...]:
+    """List the steps that the merge of ``pinned`` has, in their order."""
+    finder = _StepFinder(pinned, request, state)
+    states = {
+        MergeStepName.TESTS: finder.find_test_state(),
+        MergeStepName.PIN: finder.find_pin_state(),
+        MergeStepName.CHECKS: finder.find_check_state(),
+        MergeStepName.MERGE: finder.find_merge_state(),
+        MergeStepName.BRANCH: finder.find_branch_state(),
+    }
+    texts = TEXTS[language]
+    test = finder.find_own_test()
+    return tuple(
+        MergeStepRow(
+            name=name,
+            state=step_state,
+            label=str(texts.step_label(name=name.value)),
+            words=str(
+                texts.step_words(
+                    name=name.value,
+                    state=step_state.value,
+                    has_old_failures=bool(test and test.has_old_failures),
+                    has_unchecked_commands=bool(test and test.unchecked_commands),
+                )
+            ),
+        )
+        for name, step_state in states.items()
+        if step_state
+    )
+
+
+class _StepFinder:
+    """Finds the state of each step of one pull request. None means that it has no such step."""
+
+    def __init__(self, pinned: PinnedPull, request: MergeRequest, state: State) -> None:
+        self._pinned = pinned
+        self._request = request
+        self._state = state
+        self._cause = pinned.note.cause if pinned.note else None
+        self._is_merged = pinned.stage is MergeStage.MERGED
+        is_merged_by_hand = self._is_merged and not pinned.judged_base
+        self._is_unguarded = request.ignores_checks(pinned) or is_merged_by_hand
+        self._pin_stage = find_pin_stage(pinned.pull, pinned.head, state)
+        self._unfinished = MergeStepState.HELD if pinned.has_stopped else MergeStepState.RUNNING
+
+    def find_own_test(self) -> MergeTest | None:
+        """Return the last test that ran for this request."""
+        tests = list_finished_tests(self._pinned.pull, self._state)
+        return tests[-1] if tests and tests[-1].entry > self._request.entry else None
+
+    def find_test_state(self) -> MergeStepState:
+        pinned = self._pinned
+        if self._cause in _TEST_CAUSES:
+            return MergeStepState.HELD if self._cause is MergeCause.TEST_FAULT else self._unfinished
+        if self._is_unguarded or not pinned.test_plan.profile:
+            return MergeStepState.SKIPPED
+        if test := self.find_own_test():
+            if test.gap:
+                return MergeStepState.SKIPPED
+            if test.outcome is MergeTestOutcome.PASSED:
+                return MergeStepState.PASSED
+        # The checks are judged only once an earlier pass has been found to hold still.
+        is_past_test = self._cause in (*_CHECK_CAUSES, *_CAUSES_AFTER_CHECKS)
+        if self._is_merged or (is_past_test and not pinned.test_plan.comes_late):
+            return MergeStepState.PASSED
+        return MergeStepState.PENDING
+
+    def find_pin_state(self) -> MergeStepState | None:
+        pinned = self._pinned
+        if self._cause in _PIN_CAUSES and pinned.stage is MergeStage.CHECKS_FAILED:
+            return MergeStepState.HELD
+        if self._pin_stage is None:
+            if any(result.moved_pins for result in get_pull_tests(pinned.pull, self._state).results):
+                return MergeStepState.PASSED
+            return MergeStepState.SKIPPED if pinned.pins else None
+        if self._is_merged:
+            return MergeStepState.SKIPPED
+        if self._pin_stage not in (PinStage.UNMERGED, PinStage.DUE):
+            return MergeStepState.HELD
+        is_due = self._pin_stage is PinStage.DUE and not pinned.has_stopped
+        if is_due and not is_held_by_library_branch(pinned.pull, self._state):
+            return MergeStepState.RUNNING
+        return MergeStepState.PENDING
+
+    def find_check_state(self) -> MergeStepState:
+        if self._cause in _CHECK_CAUSES:
+            return self._unfinished
+        if self._is_unguarded:
+            return MergeStepState.SKIPPED
+        if self._is_merged or self._cause in _CAUSES_AFTER_CHECKS:
+            return MergeStepState.PASSED
+        is_elsewhere = self._cause or self._pin_stage or self._pinned.has_stopped
+        return MergeStepState.PENDING if is_elsewhere else MergeStepState.RUNNING
+
+    def find_merge_state(self) -> MergeStepState:
+        if self._is_merged:
+            return MergeStepState.PASSED
+        return MergeStepState.HELD if self._pinned.has_stopped else MergeStepState.PENDING
+
+    def find_branch_state(self) -> MergeStepState | None:
+        if landing := LANDINGS.of(self._state).get(self._pinned.pull):
+            if landing.findings.health is BranchHealth.FINE and not landing.findings.checks:
+                return MergeStepState.SKIPPED
+            return _STATE_BY_HEALTH[landing.findings.health]
+        is_unwatched = self._is_merged or self._pinned.is_for_side_branch
+        return None if is_unwatched else MergeStepState.PENDING

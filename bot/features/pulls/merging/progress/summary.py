@@ -1,0 +1,99 @@
+"""Sums up what is merged of a plan, and what is still open in it."""
+
+from collections.abc import Collection, Iterator
+
+from bot.basics.vocabulary import FOREVER, Duration, IssueId, ItemState
+from bot.features.pulls.merging.arguments import MergedPull, MergeSummary, OpenEntry
+from bot.features.pulls.merging.dependencies import list_items_finished_by
+from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.trial_texts import (
+    PinReader,
+    describe_old_pins,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import is_pull
+from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.views import get_issue_ref
+from bot.work.landings import has_harmful_landing
+from bot.work.plan import (
+    compute_progress,
+    find_remaining_items,
+    list_entries_keeping_plan_open,
+    list_unticked_tasks_by_plan,
+)
+
+TIME_TO_READ_CLOSING = Duration(5 * 60_000)
+"""How long a poll may take to show that a merge has closed an issue."""
+
+
+def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None = None) -> MergeSummary | None:
+    """Sum up the merges of the plan or pull request ``item``, or return None if it has had none.
+
+    Old pins are named only to a ``reader``.
+    """
+    state = audience.state
+    work = audience.work
+    request = MERGE_REQUESTS.of(state).get(item)
+    stages = {
+        pinned.pull: pinned.stage
+        for pinned in (request.pulls if request else ())
+        if pinned.pull in state.items and audience.can_see_item(pinned.pull)
+    }
+    parts = find_parts(item, audience, FOREVER).difference(stages)
+    pulls = [part for part in (*sorted(parts), *stages) if is_pull(part, audience)]
+    merged = [
+        pull
+        for pull in pulls
+        if audience.get_item_state(pull) is ItemState.MERGED
+        or stages.get(pull) is MergeStage.MERGED
+        or pull in LANDINGS.of(state)
+    ]
+    if not merged:
+        return None
+    unmerged = [pull for pull in pulls if audience.is_open(pull) and pull not in merged]
+    is_open_plan = audience.is_open(item) and not is_pull(item, audience) and bool(compute_progress(item, work).items)
+    return MergeSummary(
+        merged=tuple(_describe_merged_pull(pull, audience, reader) for pull in merged),
+        unmerged_count=len(unmerged),
+        still_open=tuple(_list_open_entries(item, merged, audience)) if is_open_plan else (),
+        can_close=is_open_plan
+        and not unmerged
+        and not has_harmful_landing(item, work)
+        and not work.has_open_work_in_unreachable_repos(item),
+    )
+
+
+def _describe_merged_pull(pull: IssueId, audience: Audience, reader: PinReader | None) -> MergedPull:
+    landing = LANDINGS.of(audience.state).get(pull)
+    return MergedPull(
+        item=str(get_issue_ref(audience.state, pull)),
+        title=audience.get_title_text(pull) or "",
+        url=audience.format_item_url(pull),
+        branch=landing.findings.branch if landing else "",
+        commit=landing.findings.commit if landing else "",
+        old_pins=str(describe_old_pins(pull, reader)) if reader else "",
+    )
+
+
+def _list_open_entries(plan: IssueId, merged: Collection[IssueId], audience: Audience) -> Iterator[OpenEntry]:
+    """Yield the open issues, tasks and criteria of ``plan``, without the issues that a merge has just closed."""
+    work = audience.work
+    landings = LANDINGS.of(audience.state)
+    just_merged = [
+        pull
+        for pull in merged
+        if pull in landings
+        if audience.is_open(pull) or work.now - landings[pull].at < TIME_TO_READ_CLOSING
+    ]
+    finished = list_items_finished_by(just_merged, audience)
+    for item in sorted(find_remaining_items(plan, work) - finished - {plan}):
+        yield OpenEntry(
+            title=audience.get_title_text(item) or "",
+            item=str(get_issue_ref(audience.state, item)),
+            url=audience.format_item_url(item),
+        )
+    entries_by_plan = list_unticked_tasks_by_plan(plan, work)
+    entries_by_plan[plan] += list_entries_keeping_plan_open(plan, work)
+    for whole, entries in entries_by_plan.items():
+        yield from map(OpenEntry, audience.get_entry_texts(whole, [*dict.fromkeys(entries)]))

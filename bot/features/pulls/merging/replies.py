@@ -1,0 +1,401 @@
+"""The replies about merging, and the list of a merge as GitHub shows it."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from enum import StrEnum
+from typing import ClassVar
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
+from bot.features.pulls.merging.arguments import MAX_DETAILED_PULLS
+from bot.features.pulls.merging.caveats import MergeCaveat
+from bot.features.pulls.merging.outages import is_landing_overdue
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.pin_texts import announce_pins
+from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut
+from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.shown_warnings import list_user_warning_keys, list_warning_keys, render_warning_mark
+from bot.features.pulls.merging.tested_texts import (
+    announce_test,
+    announce_update,
+    explain_merged_gap,
+)
+from bot.features.pulls.merging.texts import (
+    PLAN_COMMAND,
+    TEXTS,
+    describe_harm,
+    describe_stage,
+    explain_caveats,
+    explain_note,
+    explain_omission,
+)
+from bot.features.pulls.merging.trial_texts import (
+    PinReader,
+    describe_moved_pins,
+    describe_old_pins,
+    list_pin_findings,
+    name_unshown_findings,
+)
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.mention import render_mention
+from bot.orchestrator.say.wording import render_item_names, truncate_list
+from bot.record.comment import build_comment_anchor
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.feature_tables.merges import (
+    MergeStage,
+    PinnedPull,
+)
+from bot.text.equal_diffs import group_equal, group_repeated
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown
+
+MAX_QUOTED_CHARS = 300
+
+
+class MergeRefusalReason(StrEnum):
+    """The reason why ``/ecos merge`` was refused."""
+
+    OFF = "off"
+    NO_NEW_COMMENT = "no-new-comment"
+    NO_RIGHT = "no-right"
+    NOTHING = "nothing"
+    CHANGED = "changed"
+    MERGED = "merged"
+    NOT_LISTED = "not-listed"
+
+
+@kind("merge-release-refused")
+class ReleaseRefused(Message):
+    """The reply that ``--release`` names no version, or a library whose release no pin needs."""
+
+    failed: ClassVar[bool] = True
+
+
+@kind("merge-list-refused")
+class LongListRefused(Message):
+    """The reply that the list of a merge does not fit into one entry of the log."""
+
+    failed: ClassVar[bool] = True
+
+
+@kind("merge-refused")
+class MergeRefused(Message):
+    """The reply that says why ``/ecos merge`` was refused."""
+
+    failed: ClassVar[bool] = True
+
+    why: MergeRefusalReason
+    changed: tuple[IssueId, ...] = ()
+    """The pull requests that may have changed after the comment, or that it names in vain."""
+    left_out: tuple[LeftOut, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
+
+
+@kind("merge-accepted")
+class MergeAccepted(Message):
+    """The reply that lists what ecos will merge, and what it leaves out."""
+
+    pulls: tuple[PinnedPull, ...]
+    """The pull requests of the request. One that is known to stop or to wait has that stage and note already."""
+    left_out: tuple[LeftOut, ...] = ()
+    caveats: tuple[MergeCaveat, ...] = ()
+
+
+@kind("merge-unconfirmed")
+class MergeUnconfirmed(Message):
+    """The reply that asks for a second comment, since the thread did not have all warnings before the first."""
+
+    failed: ClassVar[bool] = True
+
+    pulls: tuple[PinnedPull, ...]
+    left_out: tuple[LeftOut, ...]
+    caveats: tuple[MergeCaveat, ...]
+    has_options: bool
+
+
+@kind("merge-cancelled")
+class MergeCancelled(Message):
+    """The reply to ``/ecos merge --cancel``."""
+
+    omits_hidden_items: ClassVar[bool] = True
+
+    had_request: bool
+    ended: tuple[PinnedPull, ...] = ()
+    """The pull requests of the request that were merged or stopped before the cancellation."""
+
+
+@kind("merge-finished")
+class MergeFinished(Message):
+    """The final report of a request, which says what was merged and what was not."""
+
+    waits: ClassVar[bool] = True
+    omits_hidden_items: ClassVar[bool] = True
+
+    item: IssueId
+    pulls: tuple[PinnedPull, ...]
+
+
+def _render_titled_list(title: str, rows: Iterable[str], audience: Audience, *, in_full: bool = False) -> str:
+    """Render ``rows`` as a bullet list below ``title``, or return "" if there are no rows."""
+    lines = [f"- {row}" for row in rows]
+    body = "\n".join(lines if in_full else truncate_list(lines, audience))
+    return f"{title}\n\n{body}\n\n" if body else ""
+
+
+def render_remarks_once(remarks: Iterable[tuple[IssueId, str]], audience: Audience) -> list[str]:
+    """Render each item with the rest of its sentence. Many items with the same words share a row."""
+    rows = []
+    for group in group_repeated(remarks, lambda remark: (remark[1],)):
+        names = render_item_names([item for item, _ in group], audience)
+        words = group[0][1]
+        if len(group) > 1 and words and not words.startswith("\n"):
+            names = TEXTS[audience.language].each(names=names)
+        rows.append(f"{names} {words}".replace(" \n", "\n").rstrip())
+    return rows
+
+
+def _link_caveat(caveat: MergeCaveat, audience: Audience) -> str:
+    return audience.render_item_link(caveat.item, build_comment_anchor(caveat.comment.id) if caveat.comment else "")
+
+
+def _quote_comment(caveat: MergeCaveat, audience: Audience) -> str:
+    words = audience.words(caveat.comment.text) if caveat.comment and caveat.comment.text else None
+    return f"\n  > {quote_as_code(words, MAX_QUOTED_CHARS)}" if words else ""
+
+
+def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_review: bool = False) -> str:
+    say = TEXTS[audience.language]
+    visible = [caveat for caveat in caveats if audience.can_see_item(caveat.item)]
+    words = explain_caveats(visible, audience, audience.language, in_review=in_review)
+    rows = render_remarks_once(((caveat.item, words[caveat]) for caveat in visible if not caveat.comment), audience)
+    rows += (
+        f"{_link_caveat(caveat, audience)} {words[caveat]}{_quote_comment(caveat, audience)}"
+        for caveat in visible
+        if caveat.comment
+    )
+    return _render_titled_list(say.unfinished(), rows, audience, in_full=in_review)
+
+
+def render_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> str:
+    rows = render_remarks_once(describe_outside_users(pulls, audience, audience.language).items(), audience)
+    return _render_titled_list(TEXTS[audience.language].outside_title(), rows, audience, in_full=True)
+
+
+def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = (
+        (row.pull, explain_omission(row, audience, audience.language, PLAN_COMMAND))
+        for row in left_out
+        if audience.can_see_item(row.pull)
+    )
+    return _render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
+
+
+def _render_refusal(message: MergeRefused, audience: Audience) -> str:
+    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, message.changed)))
+    refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
+    left_out = _render_left_out_pulls(message.left_out, audience)
+    return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
+
+
+def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) -> Markdown:
+    """Return the sentences that say what ecos does with a pull request before it merges it."""
+    language = audience.language
+    reader = PinReader(audience, language)
+    wait = explain_note(pinned.note, pinned.pull, audience, language) if pinned.note else None
+    sentences = (
+        announce_test(pinned.test_plan, audience, language) if with_test and not pinned.despite_checks else None,
+        announce_pins(pinned, reader),
+        announce_update(pinned, language),
+        TEXTS[language].will_wait(words=wait) if wait else None,
+    )
+    return Markdown(" ").join(filter(None, sentences)) + _render_findings(pinned, reader)
+
+
+def _render_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
+    findings = list_pin_findings(pinned, reader, in_full=True)
+    rows = (f"**{finding.words}**" if finding.is_warning else finding.words for finding in findings)
+    return Markdown("".join(f"\n  - {row}" for row in rows))
+
+
+def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
+    """Say why a pull request will stop. The cause may pass, so also show what the request covers of its pins."""
+    return f"{_render_stop(pinned, audience)} {render_pins(pinned, audience)}".rstrip()
+
+
+def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
+    """Say what will become of the pins of a pull request, with an inner list of what their trial has found."""
+    reader = PinReader(audience, audience.language)
+    return announce_pins(pinned, reader) + _render_findings(pinned, reader)
+
+
+def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
+    words = describe_stage(pinned, audience, audience.language)
+    findings = name_unshown_findings(pinned, PinReader(audience, audience.language))
+    return f"{words} {findings}".rstrip()
+
+
+def foresee_holds(pulls: Iterable[PinnedPull], held: Iterable[HeldPull]) -> tuple[PinnedPull, ...]:
+    """Return ``pulls`` with the stops and waits that the judge foresees."""
+    holds = {hold.pull: hold for hold in held if hold.is_notable}
+    return tuple(
+        replace(pinned, stage=hold.stage, note=hold.note) if (hold := holds.get(pinned.pull)) else pinned
+        for pinned in pulls
+    )
+
+
+def render_merge_list(
+    title: str, merge: MergeAccepted | MergeUnconfirmed, audience: Audience, *, in_review: bool = False
+) -> str:
+    """Render what a merge takes and leaves out, and its warnings. The text ends with a blank line.
+
+    A review leaves out no warning, since a first ``/ecos merge`` goes ahead despite each that it marks as shown.
+    """
+    say = TEXTS[audience.language]
+    visible = [pinned for pinned in merge.pulls if audience.can_see_item(pinned.pull)]
+    taken = [pinned for pinned in visible if not pinned.has_stopped]
+    common_test = _announce_common_test(taken, audience)
+    rows: Iterable[str] = (
+        say.pinned(
+            name=audience.render_item_link(pinned.pull),
+            commit=pinned.head[:7],
+            base=pinned.base,
+            despite_checks=pinned.despite_checks,
+            steps=_announce_steps(pinned, audience, with_test=not common_test),
+        )
+        for pinned in taken
+    )
+    if len(taken) > MAX_DETAILED_PULLS:
+        rows = _list_many_pulls(taken, audience, with_test=not common_test)
+    stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
+    caveats = [caveat for caveat in merge.caveats if audience.can_see_item(caveat.item)]
+    blocks = (
+        _render_titled_list(title, rows, audience, in_full=in_review),
+        common_test,
+        _render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
+        _render_left_out_pulls(merge.left_out, audience),
+        _render_caveats(caveats, audience, in_review=in_review),
+        render_outside_users(visible, audience),
+        render_warning_mark(list_warning_keys(visible, caveats, audience)),
+    )
+    return "".join(f"{block.strip()}\n\n" for block in blocks if block)
+
+
+def _list_many_pulls(pulls: Sequence[PinnedPull], audience: Audience, *, with_test: bool) -> Iterator[str]:
+    """Yield the order in one row, and then what ecos will do, once for all pull requests that share it."""
+    say = TEXTS[audience.language]
+    yield render_item_names([pinned.pull for pinned in pulls], audience)
+    remarks = {
+        pinned.pull: say.pull_steps(
+            side_branch=pinned.base if pinned.is_for_side_branch else "",
+            despite_checks=pinned.despite_checks,
+            steps=_announce_steps(pinned, audience, with_test=with_test),
+        )
+        for pinned in pulls
+    }
+    for group in sorted(group_equal(remarks, remarks.get), key=len):
+        if words := remarks[group[0]]:
+            names = render_item_names(group, audience) if len(group) < len(pulls) else ""
+            yield say.shared_steps(names=names, words=words)
+
+
+def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> str:
+    """Return what is to be said of the tests of ``pulls``, if there are several and it is the same for each."""
+    if len(pulls) < 2 or any(pinned.despite_checks for pinned in pulls):
+        return ""
+    plans = [pinned.test_plan for pinned in pulls]
+    tests = {announce_test(plan, audience, audience.language) for plan in plans}
+    if len(tests) == 1:
+        return str(tests.pop())
+    are_plain = all(plan.profile and not (plan.gap or plan.comes_late) for plan in plans)
+    return str(TEXTS[audience.language].tests_announced()) if are_plain else ""
+
+
+def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    ending = say.how_to_go_on() if all(pinned.has_stopped for pinned in message.pulls) else say.how_to_cancel()
+    return f"{render_merge_list(say.accepted(), message, audience)}{ending}"
+
+
+def _render_unconfirmed(message: MergeUnconfirmed, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    listed = render_merge_list(say.foreseen(), message, audience)
+    return f"{say.unconfirmed(has_options=message.has_options)}\n\n{listed}".strip()
+
+
+def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:
+    cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
+    if not any(audience.can_see_item(pinned.pull) for pinned in message.ended):
+        return cancelled
+    return f"{cancelled}\n\n{_render_outcomes(message.ended, audience)}"
+
+
+def _render_final_report(message: MergeFinished, audience: Audience) -> str:
+    is_cancelled = all(pinned.stage is MergeStage.CANCELLED for pinned in message.pulls)
+    mention = "" if is_cancelled else render_mention(message.item, audience.state)
+    parts = (
+        f"{mention} {_render_outcomes(message.pulls, audience)}".lstrip(),
+        _name_other_pulls(message, audience),
+        say_how_to_close(message.item, audience),
+    )
+    return "\n\n".join(filter(None, parts))
+
+
+def _name_other_pulls(message: MergeFinished, audience: Audience) -> str:
+    """Name the plan's open pull requests that the request has left out."""
+    if message.item not in audience.state.items:
+        return ""
+    others = sorted(find_open_pulls(message.item, audience) - {pinned.pull for pinned in message.pulls})
+    return TEXTS[audience.language].other_pulls(names=render_item_names(others, audience)) if others else ""
+
+
+def say_how_to_close(plan: IssueId, audience: Audience) -> str:
+    """Return the sentence that offers to close ``plan``, if all its pull requests are merged."""
+    summary = summarize_merge(plan, audience) if plan in audience.state.items else None
+    if summary is None or not summary.can_close:
+        return ""
+    return str(TEXTS[audience.language].how_to_close(open_count=len(summary.still_open)))
+
+
+def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
+    harm = describe_harm(pinned.pull, audience, audience.language)
+    remark = harm or explain_merged_gap(pinned, audience, audience.language)
+    if not remark and is_landing_overdue(pinned.pull, audience):
+        remark = TEXTS[audience.language].landing_unread()
+    reader = PinReader(audience, audience.language)
+    pins = (describe_moved_pins(pinned.pull, reader), describe_old_pins(pinned.pull, reader))
+    return "\n  - ".join((remark or "", *filter(None, pins)))
+
+
+def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
+    merged = [
+        (pinned.pull, _render_merged_pull(pinned, audience)) for pinned in pulls if pinned.stage is MergeStage.MERGED
+    ]
+    stopped = [
+        (pinned.pull, _render_stop(pinned, audience)) for pinned in pulls if pinned.stage is not MergeStage.MERGED
+    ]
+    without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
+    report = (
+        _render_titled_list(say.merged(), render_remarks_once(merged, audience), audience) or f"{without_merges}\n\n"
+    )
+    if stopped:
+        rows = render_remarks_once(stopped, audience)
+        # The report names these users, so the next comment needs no further confirmation.
+        users = [user for pinned in pulls if pinned.note for user in pinned.note.users]
+        report += _render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
+        report += f"{say.how_to_go_on()}\n\n{render_warning_mark(list_user_warning_keys(users, audience))}"
+    return report.strip()
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(MergeRefused, _render_refusal),
+    MessageRenderer(ReleaseRefused, lambda _, audience: TEXTS[audience.language].release_refused()),
+    MessageRenderer(LongListRefused, lambda _, audience: TEXTS[audience.language].list_too_long(is_comment=True)),
+    MessageRenderer(MergeAccepted, _render_acceptance),
+    MessageRenderer(MergeUnconfirmed, _render_unconfirmed),
+    MessageRenderer(MergeFinished, _render_final_report),
+    MessageRenderer(MergeCancelled, _render_cancellation),
+)

@@ -1,0 +1,83 @@
+"""Tells whether a person could read the warnings of a merge on GitHub before they asked for it.
+
+A comment of ecos that shows warnings has a hidden line with their keys. So the thread itself is the record, also
+after a restore.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from hashlib import sha256
+
+from bot.basics.vocabulary import CommentId, Instant
+from bot.features.pulls.merging.caveats import MergeCaveat
+from bot.features.pulls.merging.outside.announcing import list_finding_keys
+from bot.features.pulls.merging.pin_choice import digest_findings
+from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.github.changes import ChangedComment, ListEndpoint
+from bot.github.objects import to_actor, to_instant
+from bot.github.pulls import Send
+from bot.orchestrator.say.audience import Audience
+from bot.record.inbound import CommentWritten
+from bot.state.feature_tables.merges import OutsideUser, PinnedPull
+from bot.state.model import State
+
+_MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
+_CODE_BLOCK = re.compile(r"^(`{3,})[^`\n]*\n.*?^\1", re.MULTILINE | re.DOTALL)
+
+
+def list_warning_keys(pulls: Sequence[PinnedPull], caveats: Iterable[MergeCaveat], audience: Audience) -> set[str]:
+    """Return a key for each warning of a list. One about a pull request is new again with each commit."""
+    heads = {pinned.pull: pinned.head for pinned in pulls}
+    warnings = [(caveat.item, f"{caveat.why} {caveat.comment.id if caveat.comment else ''}") for caveat in caveats]
+    for pinned in pulls:
+        if findings := digest_findings(pinned, audience.state):
+            warnings.append((pinned.pull, findings))
+        if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
+            warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
+    keys = {_make_key(f"{item.repo}#{item.number} {heads.get(item)} {warning}") for item, warning in warnings}
+    users = (user for pinned in pulls if not pinned.despite_checks for user in pinned.outside_users)
+    return keys | list_user_warning_keys(users, audience)
+
+
+def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:
+    return set(map(_make_key, list_finding_keys(users, audience.can_name_repo)))
+
+
+def _make_key(warning: str) -> str:
+    return sha256(warning.encode()).hexdigest()[:12]
+
+
+def render_warning_mark(keys: Collection[str]) -> str:
+    return f"<!-- ecos:warned {' '.join(sorted(keys))} -->" if keys else ""
+
+
+def read_warning_keys(body: str) -> set[str]:
+    """Return the keys in a comment of ecos. Words that it quotes begin a line only in a code block."""
+    return {key for keys in _MARK.findall(_CODE_BLOCK.sub("", body)) for key in keys.split()}
+
+
+def was_readable_before(shown: ChangedComment, request: CommentId, requested_at: Instant) -> bool:
+    """Return whether ``shown`` had its present text before the comment ``request``. GitHub's times are seconds."""
+    changed_at = to_instant(shown.updated_at)
+    is_unedited = shown.updated_at == shown.created_at
+    return changed_at < requested_at or (changed_at == requested_at and is_unedited and shown.id < request)
+
+
+async def fetch_shown_warnings(request: CommentWritten, state: State, send: Send) -> set[str]:
+    """Fetch the keys of the warnings that the thread had before the comment ``request``. Raises Outage."""
+    return {key for body in await fetch_earlier_own_comments(request, state, send) for key in read_warning_keys(body)}
+
+
+async def fetch_earlier_own_comments(request: CommentWritten, state: State, send: Send) -> list[str]:
+    """Fetch the texts that ecos's comments had before ``request`` in its thread, and still have. Raises Outage."""
+    thread = request.item.id
+    remote = find_remote_repository(thread.repo, state, send)
+    if remote is None or state.app is None:
+        return []
+    endpoint = ListEndpoint("comments", f"issues/{thread.number}/comments", ChangedComment, size=100)
+    return [
+        comment.body or ""
+        for comment in await remote.fetch_list(endpoint) or ()
+        if to_actor(comment.user).id == state.app.user
+        if was_readable_before(comment, request.comment.id, request.comment.created_at)
+    ]

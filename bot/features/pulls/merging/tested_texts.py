@@ -1,0 +1,64 @@
+"""Words whether ecos tests the merge of a pull request and updates its branch."""
+
+from bot.basics.vocabulary import Language
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
+from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown, MessageTemplates
+
+_TEXTS = MessageTemplates(__file__)
+_MAX_NAME_CHARS = 200
+
+
+def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
+    """Return the sentences that say who tests a merge and what that misses, or why nobody does.
+
+    Older requests have none.
+    """
+    say = _TEXTS[language]
+    if plan.untested:
+        return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
+    if not plan.profile:
+        return Markdown("")
+    announce = say.late_test_announced if plan.comes_late else say.test_announced
+    return Markdown(" ").join(
+        filter(None, (announce(profile=plan.profile), announce_gap(plan.gap, audience, language)))
+    )
+
+
+def announce_gap(gap: MergeTestGap | None, audience: Audience, language: Language) -> Markdown:
+    """Return the sentences that say what the last test has not compared, if there is anything."""
+    return _TEXTS[language].gap_announced(gap=describe_gap(gap, audience, language)) if gap else Markdown("")
+
+
+def announce_update(pinned: PinnedPull, language: Language) -> Markdown:
+    """Return the sentence that announces a merge of the base into the branch, if the request covers one."""
+    return _TEXTS[language].update_announced() if pinned.may_update else Markdown("")
+
+
+def describe_gap(gap: MergeTestGap, audience: Audience, language: Language) -> Markdown:
+    """Say what a test has not compared and why, as a clause. It names every command, since a request covers them."""
+    commands = [audience.words(command.words) or "…" for command in gap.commands]
+    return _TEXTS[language].test_gap(outcome=gap.outcome.value if gap.outcome else "", commands=commands)
+
+
+def describe_failures(failures: NamedFailures | None, audience: Audience, language: Language) -> Markdown:
+    """Return the sentence that names what newly fails, unless the names are erased or not for ``audience``."""
+    if failures is None or not all(map(audience.may_read_code, failures.sources)):
+        return Markdown("")
+    names = [Markdown(quote_as_code(name, _MAX_NAME_CHARS)) for name in map(audience.words, failures.names) if name]
+    if not names:
+        return Markdown("")
+    return _TEXTS[language].new_failures(names=Markdown(", ").join(names), more=failures.count - len(names))
+
+
+def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    """Say what the test of a merged pull request has not compared, in the words after its name."""
+    tests = list_finished_tests(pinned.pull, audience.state)
+    if pinned.stage is not MergeStage.MERGED or not tests:
+        return None
+    is_current = tests[-1].files[0].commits[0] == pinned.judged_base
+    if is_current and (gap := tests[-1].gap):
+        return _TEXTS[language].merged_with_gap(gap=describe_gap(gap, audience, language))
+    return None

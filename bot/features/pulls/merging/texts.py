@@ -1,0 +1,307 @@
+"""Words the stages, holds and warnings of a merge for every view, and its log entries for `ecos why`."""
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language, PinStage
+from bot.features.pulls.merging import facts
+from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat
+from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
+from bot.features.pulls.merging.comments.sending import format_sending_command
+from bot.features.pulls.merging.dropped_work import build_drop_note
+from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
+from bot.features.pulls.merging.outside.texts import explain_user_stop
+from bot.features.pulls.merging.pin_texts import describe_pin_stage
+from bot.features.pulls.merging.prediction import predict_from_state
+from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut, OmissionReason
+from bot.features.pulls.merging.selection import list_pulls_in_cycle
+from bot.features.pulls.merging.tested_texts import (
+    describe_failures,
+    describe_gap,
+    explain_merged_gap,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.state.feature_tables.drops import DropStage, list_pending_drops
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    PinnedPull,
+    drop_outdated_stop,
+)
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
+from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.views import get_issue_ref
+from bot.text.equal_diffs import MIN_REPEATS
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+MAX_SENDING_COMMANDS = 3
+PLAN_COMMAND = "/ecos plan"
+_STOPS_FOR_OTHERS = (
+    MergeCause.DEPENDENCY_STOPPED,
+    MergeCause.DEPENDENT_STOPPED,
+    MergeCause.DEPENDENT_DROPPED,
+    MergeCause.DEPENDENT_BROKEN,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _NoteValues:
+    """What the macro of a ``MergeNote`` can show."""
+
+    pull: str
+    """The pull request, as it is written in a command."""
+    names: tuple[str, ...]
+    links: Markdown
+    """The note's items, as they are written in a sentence."""
+    refs: tuple[str, ...]
+    """The note's items that the reader may see, as they are written in a command."""
+    commit: str
+    running_checks: tuple[str, ...]
+    waiver: str
+    """The command that merges the pull request despite its checks."""
+    how_to_merge_alone: Markdown
+    is_by_agent: bool
+    failures: Markdown
+    """The sentence that names what fails in the test, or nothing."""
+    is_foreseen: bool
+    is_comment: bool
+
+
+def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
+    """Describe the stage of a pull request, as the rest of a sentence that begins with its name.
+
+    ``command`` is what this reader can run to see the dependencies.
+    """
+    if harm := describe_harm(pinned.pull, audience, language):
+        return harm
+    if pinned.stage is MergeStage.WAITING and (wait := _explain_missing_runner(pinned, audience, language)):
+        return wait
+    if pinned.note:
+        reason = explain_note(pinned.note, pinned.pull, audience, language)
+        has_expired = pinned.stage is MergeStage.EXPIRED
+        return TEXTS[language].expired(reason=reason) if has_expired else reason
+    if gap := explain_merged_gap(pinned, audience, language):
+        return gap
+    has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
+    is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
+    if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
+        words := describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    ):
+        return words
+    result = find_commit_result(pinned.pull, pinned.head, audience.state)
+    if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
+        return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
+    is_by_agent = is_agent_pull(pinned.pull, audience.state)
+    return TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
+
+
+def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    """Say why no runner takes the job on a pull request, after what has held up its last try."""
+    wait = explain_untaken_job(pinned.pull, audience, language)
+    if wait is None:
+        return None
+    first = None
+    if pinned.note and pinned.note.cause is MergeCause.TEST_FAULT:
+        first = explain_note(pinned.note, pinned.pull, audience, language)
+    elif find_pin_obstacle(pinned.pull, pinned.head, audience.state):
+        first = describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    return TEXTS[language].two_waits(first=first, second=wait) if first else wait
+
+
+def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    """Say that the merge of ``pull`` has turned its default branch red, or was overtaken by a push, if it has."""
+    landing = LANDINGS.of(audience.state).get(pull)
+    if landing is None:
+        return None
+    findings = landing.findings
+    failed = findings.checks if findings.health is BranchHealth.RED else ()
+    if not (failed or landing.was_overtaken):
+        return None
+    repository = audience.state.repositories[pull.repo].snapshot.name
+    return TEXTS[language].merged_with_harm(
+        branch=findings.branch,
+        commit=findings.commit[:7],
+        landed_on=findings.landed_on[:7],
+        judged=landing.judged_base[:7] if landing.was_overtaken else "",
+        failed=failed,
+        address=Markdown(f"{audience.pages}/{repository}/pull/{pull.number}"),
+    )
+
+
+def explain_note(
+    note: MergeNote, pull: IssueId, audience: Audience, language: Language, item: IssueId | None = None
+) -> Markdown:
+    """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items.
+
+    ``item`` is what the reader would ask to merge, if the note is not that of a request.
+    """
+    say = TEXTS[language]
+    if note.users:
+        return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
+    visible = [*filter(audience.can_see_item, note.items)]
+    if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
+        return say.hidden_reason()
+    values = _NoteValues(
+        pull=str(get_issue_ref(audience.state, pull)),
+        names=note.names,
+        links=Markdown(", ").join(map(audience.render_item_link, visible)) or say.hidden_item(),
+        refs=tuple(str(get_issue_ref(audience.state, named)) for named in visible),
+        commit=note.commit[:7],
+        running_checks=note.running_checks,
+        waiver=format_waiver_command(pull, audience, item),
+        how_to_merge_alone=_say_how_to_ask(pull, audience, language),
+        is_by_agent=is_agent_pull(pull, audience.state),
+        failures=describe_failures(note.failures, audience, language),
+        is_foreseen=item is not None,
+        is_comment=audience.where is not None,
+    )
+    if note.gap:
+        outcome = note.gap.outcome.value if note.gap.outcome else ""
+        return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
+    pin_stage = find_pin_stage(pull, audience.state.head_commits.get(pull, ""), audience.state)
+    if note.cause is MergeCause.CHECKS_TO_RERUN and pin_stage is PinStage.UNMERGED:
+        return say.checks_await_pin(note=values)
+    if note.cause is MergeCause.BRANCH_RED:
+        landing = LANDINGS.of(audience.state).get(note.items[0])
+        if landing is None or landing.findings.health is not BranchHealth.RED:
+            return say.branch_mended(note=values)
+    if item is None and note.cause in _STOPS_FOR_OTHERS and (asked := _find_mended_request(note, pull, audience)):
+        return say.others_mended(note=values, how=_say_how_to_ask(asked, audience, language))
+    explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
+    return explain(note=values)
+
+
+def _find_mended_request(note: MergeNote, pull: IssueId, audience: Audience) -> IssueId | None:
+    """Return the item of the request that stopped at ``pull``, if since a push a new one would not stop there."""
+    state = audience.state
+    item = find_requested_item(pull, audience)
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None:
+        return None
+    # Without a push, the cause may be one that only GitHub knows.
+    left_out = {*note.items} - {pinned.pull for pinned in request.pulls}
+    has_push = any(state.head_reported_at.get(other, 0) > request.at for other in left_out) or any(
+        drop_outdated_stop(pinned, request, state).stage is MergeStage.NEW_COMMIT for pinned in request.pulls
+    )
+    return item if has_push and not predict_from_state(item, audience).will_stop(pull) else None
+
+
+def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say how this reader asks for the merge of ``item``: in its thread, or on the terminal."""
+    thread = audience.render_item_link(item) if audience.where else ""
+    return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread)
+
+
+def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
+    """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
+    if row.unreadable:
+        is_named = row.unreadable != row.pull and audience.can_see_item(row.unreadable)
+        return TEXTS[language].unreadable(dependent=audience.render_item_link(row.unreadable) if is_named else "")
+    if _is_revert_due(row, audience):
+        wait = explain_untaken_job(row.pull, audience, language)
+        return wait or TEXTS[language].omission(why="dropping", names="", command="")
+    if row.why is OmissionReason.DROPPED_WORK:
+        return explain_note(build_drop_note(row.dropped), row.pull, audience, language)
+    cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
+    if cycle and row.why is OmissionReason.WAITS:
+        return explain_cycle(cycle, audience, language)
+    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))
+    return TEXTS[language].omission(why=row.why.value, names=names, command=command)
+
+
+def _is_revert_due(row: LeftOut, audience: Audience) -> bool:
+    """Return whether a runner is about to take out all dropped work, so that no further command is needed."""
+    drops = list_pending_drops(row.pull, audience.state)
+    return bool(row.dropped) and all(issue in drops and drops[issue].stage is DropStage.DUE for issue in row.dropped)
+
+
+def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Language) -> Markdown:
+    """Say that a pull request is in a cycle with ``others``, and how to break it."""
+    names = Markdown(", ").join(map(audience.render_item_link, others))
+    return TEXTS[language].omission(why="cycle", names=names, command="")
+
+
+def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say where a new request for ``item`` would stop at a pull request, or what it would wait for."""
+    if held.note:
+        return explain_note(held.note, held.pull, audience, language, item)
+    head = audience.state.head_commits.get(held.pull, "")
+    if held.stage is MergeStage.WAITING:
+        pins = describe_pin_stage(held.pull, head, audience, language, is_foreseen=True)
+        return pins or TEXTS[language].conflicts_unknown()
+    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
+    return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
+
+
+def explain_caveats(
+    caveats: Sequence[MergeCaveat], audience: Audience, language: Language, *, in_review: bool = False
+) -> dict[MergeCaveat, str]:
+    """Word ``caveats``. Those of a frequent kind point to no item of their own, so that they can share a row."""
+    counts = Counter(caveat.why for caveat in caveats)
+    return {
+        caveat: explain_caveat(caveat, audience, language, in_review=in_review or counts[caveat.why] >= MIN_REPEATS)
+        for caveat in caveats
+    }
+
+
+def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:
+    """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
+    if cited := caveat.comment:
+        targets = filter(audience.can_see_item, cited.send_to[:MAX_SENDING_COMMANDS])
+        commands = [format_sending_command(target, audience) for target in targets]
+        return str(TEXTS[language].unanswered(login=cited.login, commands=commands))
+    if caveat.why is CaveatKind.ANSWERED_UNCHANGED:
+        return str(TEXTS[language].answered_unchanged(command=format_sending_command(caveat.item, audience)))
+    if caveat.why is CaveatKind.UNREAD_COMMENTS:
+        return str(TEXTS[language].unread_comments())
+    is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
+    why = "unconfirmed" if is_unconfirmed else caveat.why.value
+    name = str(get_issue_ref(audience.state, caveat.item))
+    return str(TEXTS[language].concern(why=why, name=name, in_review=in_review, is_comment=audience.where is not None))
+
+
+def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
+    if call.request is None:
+        return f"somebody cancelled the merge of {log.format_item(call.item)}"
+    return f"{call.request.by.login} asked to merge {log.format_item(call.item)}"
+
+
+def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
+    pulls = (f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
+    return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
+
+
+LOG_DESCRIPTIONS = (
+    LogDescription(facts.MergeCalled, _describe_call),
+    LogDescription(facts.MergeRequested, _describe_request),
+    LogDescription(facts.MergeStepDue, lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step"),
+    LogDescription(
+        facts.MergeWaitChanged, lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else"
+    ),
+    LogDescription(
+        facts.MergeWaitNoted,
+        lambda fact, log: (
+            f"the merge of {log.format_item(fact.pull)} waits: {fact.note.cause if fact.note else 'a moment'}"
+        ),
+    ),
+    LogDescription(
+        facts.MergeCleared, lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}"
+    ),
+    LogDescription(
+        facts.MergeHeadMoved,
+        lambda fact, log: f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, as announced",
+    ),
+    LogDescription(
+        facts.MergeEnded, lambda fact, log: f"the merge of {log.format_item(fact.pull)} has ended: {fact.stage}"
+    ),
+    LogDescription(facts.MergeReportDue, lambda due, log: f"nothing of {log.format_item(due.item)} waits to merge"),
+    LogDescription(facts.MergeReported, lambda fact, log: f"the merge of {log.format_item(fact.item)} is reported"),
+)

@@ -1,0 +1,413 @@
+"""Lists what a merge would take, and records or cancels a person's request to merge.
+
+The terminal and the dashboard share this module. Its coroutines raise Outage.
+"""
+
+import asyncio
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.basics.errors import Outage, UserMistake
+from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, RepoId
+from bot.features.pulls.merging.arguments import (
+    MERGING_OFF_MESSAGE,
+    UNREADABLE_STAGE,
+    CheckSummary,
+    JudgeChecks,
+    JudgedChecks,
+    ListMerge,
+    MergeList,
+    MergeListRow,
+    NamedRelease,
+    RequestMerge,
+    ShownPull,
+)
+from bot.features.pulls.merging.caveats import list_unfinished_pulls
+from bot.features.pulls.merging.check_summary import fetch_check_summary
+from bot.features.pulls.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
+from bot.features.pulls.merging.comments.report import fetch_comment_report
+from bot.features.pulls.merging.facts import MergeCalled
+from bot.features.pulls.merging.list_size import fits_into_one_entry
+from bot.features.pulls.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.pulls.merging.outages import read_without_failing_repos
+from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.pin_choice import digest_findings, may_keep_pins
+from bot.features.pulls.merging.pin_texts import announce_pins
+from bot.features.pulls.merging.prediction import fetch_prediction, fetch_thorough_prediction
+from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.progress.steps import list_merge_steps
+from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.reading_ahead import read_ahead_for_listing
+from bot.features.pulls.merging.rules import list_cancellations
+from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.tested_texts import announce_test, announce_update
+from bot.features.pulls.merging.texts import (
+    PLAN_COMMAND,
+    TEXTS,
+    describe_stage,
+    explain_caveats,
+    explain_hold,
+    explain_omission,
+)
+from bot.features.pulls.merging.tools.pacing import choose_sender
+from bot.features.pulls.merging.trial_texts import (
+    PinReader,
+    list_pin_findings,
+    name_unshown_findings,
+)
+from bot.features.pulls.merging.write import is_merge_under_way
+from bot.github.pulls import Send
+from bot.github.read_round import ReadRound
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import is_pull
+from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.plain import to_plain
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
+from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.model import State
+from bot.state.views import get_issue_ref
+from bot.text.templates import Markdown
+
+STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
+NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
+NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
+JudgedListing = tuple[MergeListing, MergePrediction]
+
+
+class ListOutdated(UserMistake):
+    """Raised when the pull requests ``changed`` are no longer as they were shown to the person."""
+
+    def __init__(self, changed: list[str]) -> None:
+        self._names = Markdown(", ".join(changed))
+        super().__init__(self.explain(Language.ENGLISH))
+
+    def explain(self, language: Language) -> str:
+        return str(TEXTS[language].changed_since(names=self._names))
+
+
+async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> MergeList:
+    item = caller.resolve_item(arguments.item)
+    audience = make_audience(caller)
+    waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
+    listing = MergeListing({}, ())
+    prediction = None
+    if not arguments.only_request:
+        waivers = Waivers(arguments.despite_checks, waived)
+        send = choose_sender(item, audience, caller.ports)
+        listing, prediction = await fetch_judged_listing(item, audience, send, waivers)
+    _refuse_stray_waivers(waived, listing, audience)
+    return describe_merge(
+        item,
+        listing,
+        audience,
+        Language.ENGLISH,
+        prediction=prediction,
+        command=f'ecos plan "{get_issue_ref(audience.state, item)}"',
+        releases=arguments.releases,
+        waived=waived,
+        despite_checks=arguments.despite_checks,
+        offers=arguments.offers,
+        wait_for_pins=arguments.wait_for_pins,
+    )
+
+
+async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
+    """Judge the checks of pull requests, and the merge of a plan, for ``ecos plan``. Raises UserMistake."""
+    audience = make_audience(caller)
+    item = caller.resolve_item(arguments.item) if arguments.item else None
+    reads = _start_round(choose_sender(item, audience, caller.ports) if item else caller.ports.github.send)
+    pulls = [*map(caller.resolve_item, arguments.pulls)]
+    summaries: dict[IssueId, CheckSummary | None] = {}
+
+    async def fetch_summary(pull: IssueId) -> None:
+        summaries[pull] = await fetch_check_summary(pull, audience, reads)
+
+    await reads.read_ahead([partial(fetch_summary, pull) for pull in pulls])
+    prediction = None
+    comments = None
+    if item:
+        with suppress(Outage):
+            prediction = await fetch_thorough_prediction(item, audience, reads)
+        with suppress(Outage):
+            comments = await fetch_comment_report(item, audience, reads)
+    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction), to_plain(comments))
+
+
+async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
+    """Request or cancel a merge for the operator, and return whether anything was requested or cancelled.
+
+    Raises UserMistake.
+    """
+    item = caller.resolve_item(arguments.item)
+    audience = make_audience(caller)
+    if arguments.cancel:
+        return await cancel_merge(calls, item, audience)
+    waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
+    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, arguments, waived=waived)
+    return True
+
+
+def describe_merge(
+    item: IssueId,
+    listing: MergeListing,
+    audience: Audience,
+    language: Language,
+    *,
+    prediction: MergePrediction | None = None,
+    command: str = PLAN_COMMAND,
+    releases: Sequence[NamedRelease] = (),
+    waived: Sequence[IssueId] = (),
+    despite_checks: bool = False,
+    offers: Sequence[MergeTestOffer] = (),
+    wait_for_pins: bool = False,
+    readable: Collection[RepoId] | None = None,
+) -> MergeList:
+    """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
+
+    ``command`` is what this reader can run to see the dependencies. ``readable`` is that of ``PinReader``.
+    """
+    state = audience.state
+    request = MERGE_REQUESTS.of(state).get(item)
+    reader = PinReader(audience, language, readable)
+    requested = _describe_request(request, reader, command) if request else ()
+    is_landing = request is not None and not request.is_reported and has_unread_landing(item, state)
+    is_running = bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or is_landing
+    conflicts = {held.pull: held for held in prediction.held if held.stage is MergeStage.CONFLICT} if prediction else {}
+    left_out = []
+    for row in listing.left_out:
+        note = explain_omission(row, audience, language, command)
+        if conflict := conflicts.get(row.pull):
+            note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
+        stage = UNREADABLE_STAGE if row.unreadable else ""
+        left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, stage, note))
+    caveats = [caveat for caveat in listing.caveats if audience.can_see_item(caveat.item)]
+    warnings = [
+        replace(
+            _make_row(PinnedPull(caveat.item, "", ""), audience, note=words),
+            quote=listing.get_cited_words(caveat),
+        )
+        for caveat, words in explain_caveats(caveats, audience, language).items()
+    ]
+    holds = {
+        held.pull: explain_hold(held, item, audience, language)
+        for held in (prediction.held if prediction else ())
+        if held.is_notable
+    }
+    pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
+    pulls = add_outside_users(pulls, state, audience.can_name_repo, offers)
+    outside = describe_outside_users(
+        waive_checks(pulls, listing.pulls if despite_checks else waived), audience, language
+    )
+    warnings += (_make_row(PinnedPull(pull, "", ""), audience, note=words) for pull, words in outside.items())
+    to_merge = [
+        replace(
+            _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
+            tests_users=any(user.tester for user in pinned.outside_users),
+            will_stop=prediction is not None and prediction.will_stop(pinned.pull),
+            pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
+            pin_findings=list_pin_findings(pinned, reader),
+            may_keep_pins=may_keep_pins(pinned, state),
+            trial=digest_findings(pinned, state),
+            branch_update=str(announce_update(pinned, language)),
+            test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
+        )
+        for pinned in waive_checks(pulls, waived)
+    ]
+    return MergeList(
+        item=str(get_issue_ref(state, item)),
+        is_on=state.policy.merge,
+        is_laptop=bool(state.app and state.app.as_user),
+        pulls=tuple(to_merge),
+        left_out=tuple(left_out),
+        request=requested,
+        is_running=is_running,
+        warnings=tuple(warnings),
+        is_merged=listing.is_merged,
+        listed_at=audience.now or 0,
+        summary=None if is_running else summarize_merge(item, audience, reader),
+        waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
+    )
+
+
+def _describe_request(request: MergeRequest, reader: PinReader, command: str) -> tuple[MergeListRow, ...]:
+    audience = reader.audience
+    language = reader.language
+    state = audience.state
+    rows = []
+    for pinned in request.pulls:
+        if not audience.can_see_item(pinned.pull):
+            continue
+        current = pinned if pinned.stage is MergeStage.CANCELLED else drop_outdated_stop(pinned, request, state)
+        note = _explain_stage(current, audience, language, command)
+        row = replace(
+            _make_row(pinned, audience, pinned.stage.value),
+            note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
+            steps=list_merge_steps(current, request, state, language),
+            awaits_repair=pinned.has_stopped and bool(list_unfinished_pulls([pinned.pull], state)),
+        )
+        rows.append(row)
+    return tuple(rows)
+
+
+async def request_merge(
+    calls: Calls,
+    requester: Actor,
+    item: IssueId,
+    audience: Audience,
+    arguments: RequestMerge,
+    *,
+    waived: Sequence[IssueId] = (),
+) -> None:
+    """Record a request to merge exactly the pull requests that the person was shown. Raises UserMistake."""
+    state = calls.replica.state
+    requested_at = calls.ports.now()
+    send = choose_sender(item, audience, calls.ports)
+    if not state.policy.merge:
+        raise UserMistake(MERGING_OFF_MESSAGE)
+    if is_standing_back(state):
+        raise UserMistake(STANDS_BACK_MESSAGE)
+    reads = _start_round(send)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_caveats=False)
+    listing = await read_without_failing_repos(
+        item, audience, reads, lambda unreadable: fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+    )
+    failing = {str(get_issue_ref(state, row.unreadable)) for row in listing.left_out if row.unreadable}
+    if names := ", ".join(shown.item for shown in arguments.pulls if shown.item in failing):
+        raise Outage(f"GitHub has begun to fail for {names}. Ask again to merge the others")
+    offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
+    listed = listing.pin_pulls(state, offers, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
+    # A pull request that has come since the list is not merged, so its repository stays outside.
+    asked = [pinned for pinned in listed if _identify_pull(pinned, state) in arguments.pulls]
+    pulls = add_outside_users(asked, state, audience.can_name_repo, arguments.offers)
+    current = {_identify_pull(pinned, state): pinned for pinned in pulls}
+    if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, audience)]:
+        raise ListOutdated(changed)
+    if not pulls:
+        raise UserMistake(NOTHING_TO_MERGE_MESSAGE)
+    if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
+        raise UserMistake(NO_RIGHT_MESSAGE)
+    _refuse_stray_waivers(waived, listing, audience)
+    pulls = waive_checks(pulls, waived)
+    listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
+    request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at)
+    call = MergeCalled(item, request)
+    if not fits_into_one_entry(call):
+        raise UserMistake(str(TEXTS[Language.ENGLISH].list_too_long(is_comment=False)))
+    await calls.submit_and_await_decision(call)
+
+
+def _identify_pull(pinned: PinnedPull, state: State) -> ShownPull:
+    return ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base)
+
+
+def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience) -> bool:
+    """Return whether the pull request is still listed, and no test has found anything that its row did not name."""
+    if pinned is None:
+        return False
+    if shown.trial is not None and digest_findings(pinned, audience.state) not in ("", shown.trial):
+        return False
+    return shown.gap is None or _list_gap_keys(pinned, audience) <= {*shown.gap.split()}
+
+
+def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
+    """Return a key for each thing that the merge of ``pinned`` leaves unchecked, or goes ahead despite."""
+    own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
+    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys)
+
+
+def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
+    """Yield the tests that the list has announced. They hold even if their runner has stopped since."""
+    for shown in pulls:
+        if shown.tester:
+            repository = shown.item.partition("#")[0].casefold()
+            yield MergeTestOffer(shown.tester, (RepositoryPattern(repository, has_tests=True),))
+
+
+async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
+    """Cancel the waiting merges of ``item``, and return whether there were any."""
+    pulls = tuple(sorted(find_open_pulls(item, audience)))
+    if not list_cancellations(item, pulls, calls.replica.state):
+        return False
+    await calls.submit_and_await_decision(MergeCalled(item, None, pulls))
+    return True
+
+
+def _refuse_stray_waivers(waived: Sequence[IssueId], listing: MergeListing, audience: Audience) -> None:
+    """Raise UserMistake if ``--despite-checks-of`` names something that the merge does not take."""
+    state = audience.state
+    if stray := list_stray_waivers(waived, listing.pulls, state):
+        listed = ", ".join(str(get_issue_ref(state, pull)) for pull in listing.pulls)
+        raise UserMistake(
+            f"--despite-checks-of names {get_issue_ref(state, stray[0])}, "
+            f"which is not among the pull requests to merge: {listed or 'there are none'}"
+        )
+
+
+async def fetch_judged_listing(
+    item: IssueId, audience: Audience, send: Send, waivers: Waivers | None = None, *, requester: Actor | None = None
+) -> JudgedListing:
+    """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
+    reads = _start_round(send)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
+
+    async def read(unreadable: Collection[RepoId]) -> JudgedListing:
+        listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+        listing = await add_caveats(item, listing, audience, reads)
+        return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
+
+    return await read_without_failing_repos(item, audience, reads, read)
+
+
+def _start_round(send: Send) -> ReadRound:
+    return ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
+
+
+def make_audience(caller: Caller) -> Audience:
+    ports = caller.ports
+    return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
+
+
+def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> MergeListRow:
+    repository = audience.state.repositories[pinned.pull.repo].snapshot.name
+    ref = IssueRef(repository, pinned.pull.number)
+    title = audience.get_title_text(pinned.pull) or ""
+    section = "pull" if is_pull(pinned.pull, audience) else "issues"
+    url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
+    return MergeListRow(
+        item=str(ref),
+        title=title,
+        url=url,
+        head=pinned.head,
+        base=pinned.base,
+        stage=stage,
+        note=str(note),
+        tester=pinned.test_plan.profile,
+        gap=" ".join(sorted(_list_gap_keys(pinned, audience))),
+        despite_checks=pinned.despite_checks,
+    )
+
+
+def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
+    """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
+    say = TEXTS[language]
+    state = audience.state
+    if pinned.stage is MergeStage.WAITING and not is_held_by_library_branch(pinned.pull, state):
+        for run in list_failed_head_runs(pinned.pull, state):
+            if blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED and needs_person_to_rerun(
+                pinned.pull, run, state
+            ):
+                repository = state.repositories[pinned.pull.repo].snapshot.name
+                address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")
+                return str(say.press_rerun(address=address))
+    return str(describe_stage(pinned, audience, language, command))

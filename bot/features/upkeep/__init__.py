@@ -1,0 +1,1 @@
+"""How ecos stays in step with GitHub, and when it may write there."""

@@ -1,0 +1,102 @@
+"""Reads what verdicts need from the state and the stored texts."""
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
+from bot.findings.of_commits import JudgedCommit
+from bot.record.codec import decode_document
+from bot.record.proof import CommitProof
+from bot.record.text import TextLookup
+from bot.state.feature_tables.branch_readings import get_branch_reading
+from bot.state.feature_tables.deliveries import (
+    RUNNER_DELIVERIES,
+    Delivery,
+    list_leftover_repairs,
+    list_pull_deliveries,
+    list_standing_deliveries,
+    map_weakening_commits,
+)
+from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
+from bot.state.model import State
+
+
+def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:
+    """Return the proof of ``delivery``, or ``None`` if its runner sent none, or it was erased."""
+    text = get_text(delivery.proof) if delivery.proof else None
+    return decode_document(CommitProof, text.encode()) if text else None
+
+
+def read_pull_proofs(pull: IssueId, state: State, get_text: TextLookup) -> dict[str, CommitProof]:
+    """Return the proofs of the commits that runners pushed to ``pull``, by commit."""
+    return {
+        delivery.commit: proof
+        for _, delivery in list_pull_deliveries(pull, state)
+        if (proof := read_proof(delivery, get_text))
+    }
+
+
+def read_judged_commit(issue: IssueId, delivery: Delivery, state: State, get_text: TextLookup) -> JudgedCommit:
+    """Return what was known about ``delivery`` when it was pushed."""
+    proof = read_proof(delivery, get_text)
+    result = find_commit_result(delivery.pull, delivery.commit, state)
+    return JudgedCommit(
+        issue=issue.number,
+        commit=delivery.commit,
+        proof=proof,
+        has_test_command=delivery.tests is not None,
+        is_repair=delivery.is_repair,
+        # The delivery's own flag is also set for a repair that only merged the base.
+        broke_off=proof.broke_off if proof else delivery.broke_off,
+        only_in_workspace=result is not None and result.only_in_workspace,
+        weakens_tests=delivery.fails_earlier_tests,
+    )
+
+
+def list_judged_commits(issue: IssueId, pull: IssueId, state: State, get_text: TextLookup) -> list[JudgedCommit]:
+    """List the commits that make up the work on ``issue`` in ``pull`` now, oldest first."""
+    weakening = map_weakening_commits(pull, state)
+    # A weakening whose own issue has left the pull request counts for all others.
+    leftovers = (row for row in list_leftover_repairs(pull, state) if row.commit in weakening)
+    commits = (
+        read_judged_commit(issue, delivery, state, get_text)
+        for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state))
+    )
+    has_foreign_commit = _has_later_foreign_commit(issue, pull, state)
+    return [
+        replace(
+            row, weakens_tests=row.weakens_tests and row.commit in weakening, precedes_foreign_commit=has_foreign_commit
+        )
+        for row in commits
+    ]
+
+
+def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bool:
+    """Return whether a commit that no runner made follows the work on ``issue``."""
+    of_runners = {delivery.commit for _, delivery in list_pull_deliveries(pull, state)}
+    of_runners |= {row.commit for row in get_pull_tests(pull, state).results if row.moved_from}
+    return any(
+        issue in row.earlier_issues and row.commit not in of_runners
+        for row in get_branch_reading(pull, state).unreported
+    )
+
+
+def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
+    """Return whether runners pushed to ``pull``, and none of them has pushed or tested ``head``.
+
+    A merge of the base that leaves the diff as it was counts as the commit before it.
+    """
+    delivered = {commit for commits in list_delivered_commits(pull, state) for commit in commits}
+    parents = dict(get_branch_reading(pull, state).base_merges)
+    heads = [head]
+    while parent := parents.pop(heads[-1], ""):
+        heads.append(parent)
+    is_tested = any(commit in delivered or find_commit_result(pull, commit, state) for commit in heads)
+    return bool(head and delivered) and not is_tested
+
+
+def list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
+    """Return the commits that runners pushed to ``pull``, as one list for each issue that has any, oldest first."""
+    by_issue = (
+        [delivery.commit for delivery in deliveries if delivery.pull == pull]
+        for deliveries in RUNNER_DELIVERIES.of(state).values()
+    )
+    return [commits for commits in by_issue if commits]

@@ -1,0 +1,1 @@
+"""One replica, as production and the simulation share it."""

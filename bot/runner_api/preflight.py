@@ -1,0 +1,245 @@
+"""Defines the request for a preflight and its result, whose commands and paths only the operator may see."""
+
+from enum import StrEnum
+from hashlib import sha256
+from typing import Literal
+
+from bot.api.arguments import Arguments
+from bot.basics.frozen import dataclass
+from bot.runner_api.runs import ProfileLimits
+
+
+class PreflightRequest(Arguments, frozen=True):
+    """Check the repositories of ``plan`` and of its proposed issues, or else all where work awaits agents."""
+
+    plan: str | None = None
+    test_bases: bool = True
+    """Whether to start the tests of the default branches."""
+    repository: str | None = None
+    """The only repository to check, for an issue that is about to be filed there."""
+
+
+class Problem(StrEnum):
+    """What a preflight can find. The texts have a sentence and a remedy for each."""
+
+    NO_AGENT = "no-agent"
+    AGENT_NOT_ALLOWED = "agent-not-allowed"
+    PAUSED = "paused"
+    DAILY_LIMIT = "daily-limit"
+    BROKEN_PROFILE = "broken-profile"
+    BROKEN_REVIEWER = "broken-reviewer"
+    NO_SCRIPT = "no-script"
+    NO_TESTS = "no-tests"
+    NO_PUSH = "no-push"
+    NO_REPO_SCOPE = "no-repo-scope"
+    PUBLIC_SCOPE_ONLY = "public-scope-only"
+    NO_WORKFLOW_SCOPE = "no-workflow-scope"
+    APP_PERMISSION = "app-permission"
+    REVIEW_REQUIRED = "review-required"
+    SIGNATURES_REQUIRED = "signatures-required"
+    FORBIDDING_RULE = "forbidding-rule"
+    NO_MERGE_METHOD = "no-merge-method"
+    NOT_ADOPTED = "not-adopted"
+    OUTSIDE_USERS = "outside-users"
+    STEP_BETWEEN = "step-between"
+    WRITE_LIMIT = "write-limit"
+    LOW_DISK = "low-disk"
+    ON_BATTERY = "on-battery"
+    NOT_CHECKED = "not-checked"
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightFinding:
+    """One thing that may stop the work or its merge."""
+
+    problem: Problem
+    subject: str = ""
+    """The repository, owner, profile, folder or proposed issue that has the problem."""
+    detail: str = ""
+    """A name, number or error that the problem's sentence quotes."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedAgent:
+    """A profile that the bot knows, with the limits that are in force."""
+
+    profile: str
+    limits: ProfileLimits
+    is_connected: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedReviewer:
+    """The profile ``reviewer`` will review the work of ``profile``."""
+
+    profile: str
+    reviewer: str
+
+
+@dataclass(frozen=True, slots=True)
+class CommandLines:
+    """A repository's commands as a person reads and types them: each on one line, with its folder and variables."""
+
+    setup: tuple[str, ...] = ()
+    test: tuple[str, ...] = ()
+
+    def compute_version(self) -> str:
+        return sha256(ascii((self.setup, self.test)).encode()).hexdigest()
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedCommands:
+    """The commands with which a profile sets up and tests its work in a repository, without secrets."""
+
+    profile: str
+    repository: str
+    setup: tuple[str, ...]
+    test: tuple[str, ...]
+    lines: CommandLines = CommandLines()
+    profile_file: str = ""
+    """The file of the profile, if that has commands which count before the accepted ones."""
+    is_remote: bool = False
+    """Whether they are those of a machine that has only an agent's token."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandChange:
+    """The commands that the operator wants for ``repository``."""
+
+    profile: str
+    repository: str
+    version: str | None
+    """The version of the lines that they replace, or None if that does not matter."""
+    typed: CommandLines
+
+
+class SearchRequest(Arguments, frozen=True):
+    """Let the agent of ``profile`` look for commands, ask how far it is, or stop it and forget its answer."""
+
+    action: Literal["start", "read", "discard"]
+    profile: str
+    repository: str
+    is_done_by_caller: bool = False
+    """Whether the caller takes the job itself, and shows its result."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandSearch:
+    """An agent's search for the commands of ``repository``, whose answer no person has accepted yet."""
+
+    profile: str
+    repository: str
+    is_running: bool = True
+    lines: CommandLines = CommandLines()
+    note: str = ""
+    """The agent's own words."""
+    fault: str = ""
+    """Why it has given no answer."""
+    remote_profile: str | None = None
+    """The profile's name on the machine that has answered, if that has only an agent's token."""
+
+
+@dataclass(frozen=True, slots=True)
+class CommandOffer:
+    """The test commands that ecos proposes for repositories that have none."""
+
+    commands: dict[str, str]
+    """The set-up and the tests of each repository, with one command on each line."""
+    unfitting: tuple[str, ...]
+    """The repositories for which ecos knows no command."""
+    file: str
+    """The user's file of accepted commands."""
+    version: str
+    """A hash of ``commands``."""
+
+
+class CommandOutcome(StrEnum):
+    """How a set-up or test command does on a default branch."""
+
+    PASSES = "passes"
+    OLD_FAILURES = "old-failures"
+    """Some of its tests fail, and it names them. So it still checks the others."""
+    CHECKS_NOTHING = "checks-nothing"
+    """It fails, and names no test that could be compared."""
+    NO_TEST = "no-test"
+    SET_UP_FAILS = "set-up-fails"
+    NOT_RUN = "not-run"
+
+
+@dataclass(frozen=True, slots=True)
+class CommandResult:
+    """The result of one command on a default branch, without secrets."""
+
+    command: str
+    is_set_up: bool
+    outcome: CommandOutcome
+    passed_count: int = 0
+    failed_count: int = 0
+    output: str = ""
+    """How a failing command has ended, and the last lines that it wrote."""
+    ending: str = ""
+    """The words that say how a failing command has ended."""
+    first_failures: tuple[str, ...] = ()
+    """The names of the first few tests that fail."""
+
+
+@dataclass(frozen=True, slots=True)
+class BaseTest:
+    """A run of a profile's set-up and tests on a repository's default branch."""
+
+    profile: str
+    repository: str
+    branch: str
+    outcome: Literal["passed", "failed", "not-run", "no-test"] | None = None
+    """How the last run on this commit ended, if one has."""
+    is_running: bool = False
+    detail: str = ""
+    """The first command that failed, or why nothing could be run."""
+    log: str = ""
+    """The file with the commands' output."""
+    commands: tuple[CommandResult, ...] = ()
+    can_be_compared: bool = False
+    """Whether work can be held against this run. Its failures then hold nothing up."""
+    uncovered_folders: tuple[str, ...] = ()
+    """The folders of the projects that no test command covers. The root's is ``.``."""
+
+    @property
+    def unchecked_commands(self) -> list[CommandResult]:
+        """The commands that fail without naming a test, so that they will check no work."""
+        return [result for result in self.commands if result.outcome is CommandOutcome.CHECKS_NOTHING]
+
+    @property
+    def has_problem(self) -> bool:
+        if self.outcome == "failed":
+            return not self.can_be_compared or bool(self.unchecked_commands)
+        return self.outcome in ("not-run", "no-test")
+
+
+@dataclass(frozen=True, slots=True)
+class LaterResults:
+    """What runners do or have done after the quick checks."""
+
+    base_tests: tuple[BaseTest, ...] = ()
+    """The tests whose runner is still there, and will notice when the cause of a problem has gone."""
+    searches: tuple[CommandSearch, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Preflight:
+    """What will apply to the work in some repositories, and what may stop it."""
+
+    repositories: tuple[str, ...] = ()
+    agents: tuple[PlannedAgent, ...] = ()
+    """The connected profiles or, if there is none, those that have run before."""
+    commands: tuple[PlannedCommands, ...] = ()
+    findings: tuple[PreflightFinding, ...] = ()
+    base_tests: tuple[BaseTest, ...] = ()
+    is_machine_checked: bool = False
+    """Whether profiles, tests and disk were looked at. That needs a runner which may take the job."""
+    reviewers: tuple[PlannedReviewer, ...] = ()
+    scripts: tuple[str, ...] = ()
+    """The profiles that the work names as its scripts."""
+
+    def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
+        key = planned.profile, planned.repository
+        return next((test for test in self.base_tests if (test.profile, test.repository) == key), None)

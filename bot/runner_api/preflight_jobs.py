@@ -1,0 +1,75 @@
+"""Defines the orders and results of the three jobs that need a runner's machine. They never reach the log."""
+
+from bot.basics.frozen import dataclass
+from bot.runner_api.preflight import (
+    BaseTest,
+    CommandLines,
+    PlannedCommands,
+    PlannedReviewer,
+    PreflightFinding,
+)
+
+PREFLIGHT_KIND = "preflight"
+BASE_TEST_KIND = "base_test"
+COMMAND_SEARCH_KIND = "command_search"
+
+
+@dataclass(frozen=True, slots=True)
+class MachineOrder:
+    """Check the profiles, commands, rights and disk with which agents will work in ``repositories``."""
+
+    repositories: tuple[str, ...]
+    test_bases: bool
+    profiles: tuple[str, ...] = ()
+    """The connected profiles or, if there is none, those that have run before."""
+    are_connected: bool = False
+    scripts: tuple[str, ...] = ()
+    """The scripts that the work names. They need not run yet."""
+
+
+@dataclass(frozen=True, slots=True)
+class BaseState:
+    """The test of a default branch, with a digest of the commit and the profile for which it holds."""
+
+    test: BaseTest
+    conditions: str
+
+
+@dataclass(frozen=True, slots=True)
+class MachineReport:
+    """What a runner has found on its machine."""
+
+    commands: tuple[PlannedCommands, ...] = ()
+    findings: tuple[PreflightFinding, ...] = ()
+    reviewers: tuple[PlannedReviewer, ...] = ()
+    bases: tuple[BaseState, ...] = ()
+    """The default branches that it can test."""
+
+
+@dataclass(frozen=True, slots=True)
+class BaseTestResult:
+    """The news about a default branch. The order of such a job is the ``BaseState`` that the bot knows."""
+
+    base: BaseState | None
+    """None if the profile has nothing to run there any more."""
+
+
+@dataclass(frozen=True, slots=True)
+class SearchOrder:
+    """Let the profile's agent find the commands that test ``repository``."""
+
+    repository: str
+
+
+@dataclass(frozen=True, slots=True)
+class SearchResult:
+    """The commands that an agent has found, with its own words, or else why it has given no answer."""
+
+    lines: CommandLines = CommandLines()
+    note: str = ""
+    fault: str = ""
+
+
+def name_search(profile: str, repository: str) -> str:
+    """Return the subject of the job in which ``profile`` looks for the commands of ``repository``."""
+    return f"the commands of {repository.casefold()} ({profile})"

@@ -1,0 +1,42 @@
+"""The bot masks secrets in the tool calls of a runner's agent before it stores or posts them."""
+
+import pytest
+
+from bot.record.clients import ApiTokenGrant
+from bot.record.plain import to_plain
+from bot.runner_api import agent_tools as tools
+from bot.runner_api import runs
+from bot.text.secrets import SecretScanner
+from tests.features.agents.runs.run_harness import CHORE, PROFILE, RunHarness
+
+VALUE = "madeup4471902356q"
+TEXT = f"Refused {VALUE} and ghp_{'q7Zr' * 9} today"
+
+
+@pytest.mark.parametrize("tool", ["ask", "note", "block", "discovered"])
+def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted(tool: str) -> None:
+    harness = RunHarness()
+    job = harness.job()
+    assert job.takes_fingerprints
+    harness.ask(runs.Beat(PROFILE, job.token, fingerprints=SecretScanner([VALUE]).compute_fingerprints()))
+    call = {
+        "ask": tools.Ask(job.item, TEXT),
+        "note": tools.Note(job.item, TEXT),
+        "block": tools.Block(job.item, CHORE, note=TEXT),
+        "discovered": tools.Discovered(TEXT, TEXT),
+    }[tool]
+    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.get_item_id(harness.issue))
+
+    assert harness.run(harness.request(grant, call))["ok"]
+
+    harness.settle()
+    context = harness.call("terminal", tools.Context(job.item))
+    store = harness.world.store
+    shown = f"{context} {store.issues} {store.comments}"
+    assert "Refused" in shown
+    assert VALUE not in shown
+    assert "q7Zr" not in shown
+
+
+def test_heartbeat_omits_empty_fingerprints_for_compatibility_with_older_bots() -> None:
+    assert "fingerprints" not in to_plain(runs.Beat(PROFILE, 1, 0, None, "", ()))

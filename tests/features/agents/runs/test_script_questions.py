@@ -1,0 +1,99 @@
+"""What a person is asked and told when a script cannot do its work."""
+
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.cli.terminal import Terminal
+from bot.cli.up.command_editor import LocalCommandEditor
+from bot.features.agents.claims.of_repairs.facts import ConflictSeen
+from bot.features.agents.runs.comment.feature import render_run_comment
+from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.runner_api import runs
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from tests.dashboard.visitor import Visitor
+from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.runs.batch_harness import BatchHarness
+from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.oversight.awareness.needs_harness import view
+
+pytestmark = pytest.mark.slow
+ISSUE = "shop-0#1"
+REPOSITORY = RepoName("gerivdb", "shop-0")
+
+
+def fail_repair(cause):
+    """Return a harness in which the script could not repair its pull request, and has asked for work since."""
+    harness = BatchHarness(1)
+    harness.approve()
+    name = harness.join(harness.job())
+    harness.wait(MINUTE)
+    pull = harness.get_item_id(name)
+    if cause == "remark":
+        harness.tell("/ecos repair Add an address.", name)
+    elif cause == "check":
+        harness.act(acts.SetStatus("anna", REPOSITORY, "lint", "failure", pull.number))
+    else:
+        harness.run(harness.log_calls.submit_and_await_decision(ConflictSeen(pull, harness.state.head_commits[pull])))
+    harness.wait(3 * MINUTE)
+    harness.end(harness.job(), AgentAttemptEnding.REFUSED if cause == "conflict" else AgentAttemptEnding.NO_CHANGE)
+    for _ in range(2):
+        assert harness.next().job is None
+        harness.wait(MINUTE)
+    return harness
+
+
+@pytest.mark.parametrize("cause", ["remark", "check", "conflict"])
+def test_failed_repair_asks_once_and_an_answer_runs_the_script_again(cause):
+    harness = fail_repair(cause)
+    issue = harness.get_item_id(ISSUE)
+
+    assert [*QUESTIONS.of(harness.state)[issue]] == [find_open_question(issue, harness.state)]
+    assert sum("/ecos drop" in comment.body for comment in harness.list_own_comments(ISSUE)) == 1
+    harness.tell("It is mended.", ISSUE)
+    assert harness.job().turn
+
+
+def test_review_points_to_the_question_and_an_agent_can_take_the_repair():
+    harness = fail_repair("remark")
+
+    assert "Answer its question" in Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
+    harness.ask(runs.Enroll("other"))
+    harness.act(acts.AddLabel("anna", REPOSITORY, 1, "agent-ready"))
+    harness.tell("Do it by hand.", ISSUE)
+    assert harness.ask(runs.Next("other", "desk", plan=harness.plan, can_join=True)).job.turn
+
+
+def test_unrepaired_pull_request_can_be_merged_or_dropped():
+    harness = fail_repair("remark")
+
+    assert len(harness.ask(ListMerge(harness.plan)).pulls) == 1
+    harness.tell("/ecos drop", ISSUE)
+    assert harness.standing(ISSUE) == "dropped"
+
+
+def test_failure_names_its_log_and_no_used_up_attempts():
+    harness = BatchHarness(1)
+    harness.approve()
+    issue = harness.get_item_id(ISSUE)
+
+    ended = harness.end(harness.job(), AgentAttemptEnding.CRASHED)
+
+    assert "used up" not in ended.message + render_run_comment(issue, view(harness))
+    assert f'`ecos run logs "gerivdb/{ISSUE}"`' in view(harness).words(find_open_question(issue, harness.state).text)
+
+
+def test_dashboard_of_ecos_up_approves_only_a_script_that_it_has(tmp_path):
+    harness = BatchHarness(1)
+    harness.preflight.editor = LocalCommandEditor(Terminal({"HOME": str(tmp_path)}))
+    [(name, draft)] = OPEN_DRAFTS.of(harness.state).items()
+    form = {"draft": name, "version": draft.body, "item": f"gerivdb/{harness.plan.replace('#', '/')}"}
+    anna = Visitor(harness, "anna")
+
+    assert "has no script of this name" in anna.post("/actions/approve", **form).text
+    profiles = tmp_path / ".config/ecos/profiles.yml"
+    profiles.parent.mkdir(parents=True)
+    profiles.write_text(f"{PROFILE}: {{script: true, command: [fix]}}", "utf-8")
+    assert anna.post("/actions/approve", **form).is_redirect

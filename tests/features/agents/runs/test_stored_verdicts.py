@@ -1,0 +1,131 @@
+"""Which of the stored commits and results the verdict on an issue is about."""
+
+import pytest
+
+from bot.basics.frozen import replace
+from bot.findings.marks import enclose_verdict, find_unedited_verdict
+from bot.findings.of_commits import judge_issue
+from bot.findings.stored_commits import has_untested_commits, list_judged_commits
+from bot.record.codec import encode_document
+from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading, UnreportedCommit
+from bot.state.feature_tables.deliveries import (
+    RUNNER_DELIVERIES,
+    Delivery,
+    has_ignored_failures,
+    has_uncovered_work,
+    map_weakening_commits,
+)
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
+from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
+from bot.work.pulls import list_issues_worked_on
+from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB_ISSUE, build_state
+
+PROOF = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
+TEXTS = {
+    "proof": encode_document(PROOF).decode(),
+    "broken off": encode_document(replace(PROOF, broke_off=True)).decode(),
+}
+WORK = Delivery(PULL, "work", tests="tests", proof="proof")
+WEAKENING = replace(WORK, commit="weakening", fails_earlier_tests=True)
+REPAIR = replace(WORK, commit="repair", is_repair=True)
+FLAWED = replace(WEAKENING, ignores_failures=True, has_uncovered_folders=True)
+START_OVER = replace(WORK, starts_over=True)
+
+
+def deliver(*deliveries, issue=ISSUE):
+    return RUNNER_DELIVERIES, issue, deliveries
+
+
+def record_result(commit, **fields):
+    return PULL_TESTS, PULL, PullTests((CommitResult(commit, "base", "coder", **fields),))
+
+
+def find_commit(commit, after=ISSUE):
+    return BRANCH_READINGS, PULL, BranchReading(unreported=(UnreportedCommit(commit, (after,)),))
+
+
+@pytest.mark.parametrize(
+    ("rows", "cause"),
+    [
+        ([deliver(WORK), record_result("work")], "tests-hold"),
+        ([deliver(replace(WORK, pull=WEB_ISSUE))], "no-record"),
+        ([deliver(REPAIR)], "no-record"),
+        ([deliver(WORK), (REMOVED_WORK, ISSUE, RemovedWork(PULL))], "no-record"),
+        ([deliver(replace(WORK, tests=None))], "no-test-command"),
+        ([deliver(replace(WORK, proof="erased"))], "earlier-tests-unknown"),
+        ([deliver(replace(WORK, proof="broken off"))], "broke-off"),
+        ([deliver(replace(WORK, proof=None, broke_off=True))], "broke-off"),
+        ([deliver(WORK, replace(REPAIR, broke_off=True))], "tests-hold"),
+        ([deliver(WORK), record_result("work", only_in_workspace=True)], "only-in-workspace"),
+        ([deliver(WEAKENING, REPAIR)], "earlier-tests-fail"),
+        ([deliver(WEAKENING, replace(REPAIR, restored_commits=("weakening",)))], "tests-hold"),
+        ([deliver(WEAKENING, START_OVER)], "tests-hold"),
+        ([deliver(WORK), deliver(WEAKENING, issue=OTHER_ISSUE)], "tests-hold"),
+        (
+            [deliver(WORK), deliver(replace(WEAKENING, repairs_whole_pull=True), START_OVER, issue=OTHER_ISSUE)],
+            "earlier-tests-fail",
+        ),
+        ([deliver(WORK), find_commit("foreign")], "untested-commits"),
+        ([deliver(WORK), find_commit("foreign"), record_result("foreign")], "untested-commits"),
+        ([deliver(WORK), find_commit("foreign", after=OTHER_ISSUE)], "tests-hold"),
+        ([deliver(WORK), find_commit("pin"), record_result("pin", moved_from="work")], "tests-hold"),
+    ],
+)
+def test_verdict_is_about_the_work_that_the_pull_request_has_now(rows, cause):
+    commits = list_judged_commits(ISSUE, PULL, build_state(*rows), TEXTS.get)
+    assert judge_issue(commits).reasons[0].cause == cause
+
+
+@pytest.mark.parametrize(
+    ("rows", "head", "is_untested"),
+    [
+        ([deliver(WORK), deliver(REPAIR, issue=OTHER_ISSUE)], "work", False),
+        ([deliver(WORK)], "other", True),
+        ([deliver(WORK), record_result("other")], "other", False),
+        ([deliver(WORK)], "", False),
+        ([deliver(replace(WORK, pull=WEB_ISSUE))], "other", False),
+    ],
+)
+def test_head_of_a_runners_pull_request_is_untested_unless_a_runner_pushed_or_tested_it(rows, head, is_untested):
+    assert has_untested_commits(PULL, head, build_state(*rows)) is is_untested
+
+
+def test_verdict_in_a_description_is_found_only_for_its_issue_and_as_it_was_written():
+    description = enclose_verdict(1, "Worth a look")
+
+    assert find_unedited_verdict(description, 1)
+    assert not find_unedited_verdict(description, 2)
+    assert not find_unedited_verdict(description.replace("Worth a look", "Nothing found"), 1)
+
+
+@pytest.mark.parametrize(
+    ("deliveries", "flags"),
+    [
+        ((WORK,), (False, False, False)),
+        ((WORK, FLAWED), (True, True, True)),
+        ((FLAWED, REPAIR), (True, False, True)),
+        ((FLAWED, START_OVER), (False, False, False)),
+        ((replace(FLAWED, pull=WEB_ISSUE, repairs_whole_pull=True),), (False, False, False)),
+    ],
+)
+def test_weakening_and_uncovered_work_outlast_a_repair_and_ignored_failures_do_not(deliveries, flags):
+    state = build_state(deliver(*deliveries))
+    assert (
+        bool(map_weakening_commits(PULL, state)),
+        has_ignored_failures(PULL, state),
+        has_uncovered_work(PULL, state),
+    ) == flags
+
+
+@pytest.mark.parametrize(
+    ("rows", "issues"),
+    [
+        ([deliver(WORK)], {ISSUE}),
+        ([deliver(WORK), (REMOVED_WORK, ISSUE, RemovedWork(PULL))], set()),
+        ([deliver(WORK, replace(WORK, pull=OTHER_ISSUE)), (REMOVED_WORK, ISSUE, RemovedWork(OTHER_ISSUE))], set()),
+    ],
+    ids=["delivered", "removed", "redone and removed elsewhere"],
+)
+def test_issue_without_a_link_is_reviewed_where_its_last_work_is(rows, issues):
+    assert list_issues_worked_on(PULL, build_state(*rows), with_inferred=False) == issues

@@ -1,0 +1,172 @@
+"""Which verdict the commits of an issue get."""
+
+import pytest
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Language
+from bot.findings.of_commits import (
+    IssueVerdict,
+    JudgedCommit,
+    VerdictCause,
+    VerdictReason,
+    add_commit,
+    judge_issue,
+    split_checking_commands,
+)
+from bot.findings.wording import word_verdict
+from bot.record.codec import encode_document
+from bot.record.proof import (
+    MAX_PROOF_BYTES,
+    BaseComparison,
+    CommitProof,
+    CriterionAnswer,
+    CriterionStatus,
+    EarlierTestsCheck,
+    EarlierTestsOutcome,
+    ModelReview,
+    ReviewFailure,
+    ReviewFinding,
+    SuiteCounts,
+    clean_proof,
+)
+
+AGREES = ModelReview("judge")
+OBJECTS = ModelReview("judge", findings=(ReviewFinding("A stub."),))
+FAILED = ModelReview("judge", ReviewFailure.LIMIT)
+ONE, TWO = SuiteCounts(1), SuiteCounts(2)
+
+
+def commit(outcome="not-needed", review=None, **check):
+    proof = CommitProof(EarlierTestsCheck(EarlierTestsOutcome(outcome), **check), review=review)
+    return JudgedCommit(1, "", proof, weakens_tests=proof.fails_earlier_tests)
+
+
+def answer(criterion, status):
+    return commit(review=ModelReview("judge", criteria=(CriterionAnswer(criterion, CriterionStatus(status)),)))
+
+
+def compared(uncovered=(), **comparison):
+    proof = replace(commit().proof, comparison=BaseComparison(**comparison), uncovered_folders=uncovered)
+    return JudgedCommit(1, "abc", proof)
+
+
+BROKEN_OFF = replace(commit(), broke_off=True)
+MERGE_OF_BASE = JudgedCommit(1, "", replace(commit().proof, merged_onto="0"))
+STORIES = {
+    "nothing-found": [
+        ("no-reviewer", commit()),
+        ("old-failures", compared(old_failures=("test_vat",))),
+        ("mended", compared(mended=("test_vat",)), commit()),
+        ("unsteady", compared(unsteady=("test_vat",)), commit()),
+        ("tests-hold", compared(unchecked_commands=("make",)), commit()),
+        ("adds-no-test", commit(adds_no_test=True)),
+        ("tests-hold", commit(before=ONE, after=SuiteCounts(1, skipped=1))),
+        ("tests-hold", commit("pass", changed_files=("a",), before=ONE, after=SuiteCounts(1, 1))),
+        ("tests-hold", commit("fail"), commit("pass", restored_commits=("0",))),
+        ("tests-hold", commit("pass", before=TWO, after=ONE), commit(after=TWO)),
+        ("tests-hold", commit(had_no_test=True), commit()),
+        ("reviewer-agrees", commit(review=OBJECTS), commit(review=AGREES)),
+        ("reviewer-agrees", BROKEN_OFF, commit(review=AGREES)),
+        ("reviewer-agrees", answer("Whole plan: XML", "cannot-tell")),
+        ("reviewer-agrees", commit(review=AGREES), MERGE_OF_BASE),
+        ("tests-hold", commit(), BROKEN_OFF, commit()),
+        ("tests-hold", commit("pass", before=ONE, after=ONE, skips_earlier_tests=True)),
+        ("tests-hold", commit("pass", had_no_test=True), commit()),
+    ],
+    "not-checked": [
+        ("no-record",),
+        ("unchecked-commands", commit(), compared(unchecked_commands=("make",))),
+        ("uncovered-folders", compared(uncovered=("web",)), commit()),
+        ("earlier-tests-unknown", JudgedCommit(1, ""), commit()),
+        ("earlier-tests-unknown", commit("turned-off"), commit()),
+        ("no-test-command", JudgedCommit(1, "", has_test_command=False)),
+        ("had-no-test", commit(had_no_test=True, review=AGREES)),
+        ("only-in-workspace", replace(commit(), only_in_workspace=True)),
+        ("not-reviewed", commit(review=FAILED)),
+        ("review-outdated", commit(review=AGREES), commit()),
+        ("reviewer-cannot-tell", answer("XML", "cannot-tell")),
+    ],
+    "worth-a-look": [
+        ("earlier-tests-fail", commit("fail"), commit(review=AGREES)),
+        ("failures-ignored", commit(after=SuiteCounts(1, failed=1))),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), commit(before=ONE, after=ONE)),
+        ("fewer-tests", commit("pass", had_no_test=True)),
+        ("reviewer-objects", commit(review=OBJECTS), commit(review=FAILED)),
+        ("reviewer-objects", answer("XML", "not-met")),
+        ("broke-off", BROKEN_OFF, commit()),
+        ("broke-off", BROKEN_OFF, replace(commit(review=AGREES), broke_off=True), commit()),
+        ("broke-off", BROKEN_OFF, commit(review=FAILED)),
+        ("failures-ignored", commit(ignored_failures=("test_vat",))),
+        ("fewer-tests", commit("pass", before=ONE, after=SuiteCounts(1, skipped=1), skips_earlier_tests=True)),
+        ("fewer-tests", commit("pass", before=TWO, had_no_test=True)),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), commit()),
+        ("fewer-tests", commit("pass", before=TWO, after=ONE), JudgedCommit(1, "")),
+    ],
+}
+
+
+@pytest.mark.parametrize(
+    ("result", "cause", "pushes"),
+    [(result, cause, pushes) for result, stories in STORIES.items() for cause, *pushes in stories],
+)
+def test_work_and_its_repairs_get_one_verdict_with_a_reason(result, cause, pushes):
+    commits = []
+    for position, push in enumerate(pushes):
+        commits = add_commit(commits, replace(push, commit=str(position), is_repair=position > 0))
+    verdict = judge_issue(commits)
+    assert verdict.verdict == result
+    assert cause in [reason.cause for reason in verdict.reasons]
+
+
+def test_each_cause_has_its_own_sentence_in_each_language():
+    verdict = IssueVerdict(VerdictCause.BROKE_OFF.verdict, tuple(map(VerdictReason, VerdictCause)))
+    sentences = {reason.words for language in Language for reason in word_verdict(verdict, language).reasons}
+    assert len(sentences - {""}) == 2 * len(VerdictCause)
+
+
+@pytest.mark.parametrize(("language", "claim"), [(Language.ENGLISH, "tests pass"), (Language.FRENCH, "tests passent")])
+def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
+    for work, is_green in ((compared(), True), (compared(old_failures=("test_vat",)), False)):
+        assert (claim in word_verdict(judge_issue([work]), language).reasons[0].words) == is_green
+        assert split_checking_commands(["make"], work) == ((["make"], []) if is_green else ([], ["make"]))
+
+
+def test_unchecked_command_is_not_among_those_that_passed_even_if_its_name_was_cut():
+    work = compared(unchecked_commands=("make lint", "npm run ty…", "x" * 550))
+    commands = ["make", "make lint", "make lint (in web)", "npm run types", "x" * 500]
+    assert split_checking_commands(commands, work) == (["make", "make lint (in web)"], [])
+
+
+def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():
+    names = ("secret\udcff" + "界" * 2_000,) * 100
+    proof = commit("fail", failed_tests=names, changed_files=names).proof
+    encoded = encode_document(clean_proof(proof, lambda text: text.replace("secret", "***")))
+    assert len(encoded) < MAX_PROOF_BYTES
+    assert b"secret" not in encoded
+
+
+@pytest.mark.parametrize(
+    ("commits", "causes"),
+    [
+        ([commit()], {"tests-hold", "no-reviewer"}),
+        (
+            [commit(review=AGREES), replace(commit(adds_no_test=True), commit="1", is_repair=True)],
+            {"tests-hold", "review-outdated"},
+        ),
+        (
+            [JudgedCommit(1, "", CommitProof(uncovered_folders=("web",)), has_test_command=False)],
+            {"no-test-command", "no-reviewer"},
+        ),
+    ],
+)
+def test_verdict_gives_no_reason_that_does_not_hold(commits, causes):
+    assert {reason.cause for reason in judge_issue(commits).reasons} == causes
+
+
+def test_work_is_not_checked_once_its_pull_request_has_untested_commits():
+    assert judge_issue([commit()], has_untested_commits=True).verdict == "not-checked"
+
+
+def test_only_the_commands_that_failed_are_said_to_have_old_failures():
+    work = compared(old_failures=("test_vat",), failed_commands=("make",))
+    assert split_checking_commands(["lint", "make"], work) == (["lint"], ["make"])

@@ -1,0 +1,179 @@
+"""Which repositories an option or a sentence means."""
+
+import pytest
+
+from bot.basics.vocabulary import PinKind, RepoName, Visibility
+from bot.features.agents.plan_files.arguments import TypedPlan
+from bot.features.agents.plan_files.placement import build_typed_scope, place_typed_plan
+from bot.features.agents.plan_files.refusal import FileRefused
+from bot.features.agents.split.choice.rule import ChoiceFacts, ListedRepository
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
+from bot.state.model import Repository, State
+from tests.state.harness import APP, INSTALLATION, OWNER
+
+NAMES = ("api", "core", "docs", "shop-cart", "shop-till", "web")
+ALL = " ".join(NAMES)
+USERS = "api core web"
+CHECKOUT = "shop-till"
+
+
+def place(text="add a licence", given="", *, more=(), hidden=()):
+    """Place a plan. web uses api, which uses core. Only core is public. Names such as fork are true."""
+    state = State(app=APP)
+    ids = {name: number for number, name in enumerate((*NAMES, *more), start=1)}
+    listed = {}
+    for name, repo in ids.items():
+        visibility = Visibility.PUBLIC if name == "core" else Visibility.PRIVATE
+        snapshot = RepositorySnapshot(repo, RepoName("acme", name), OWNER.id, visibility, "archived" in name)
+        topics = ("backend",) if name in ("api", "core") else ()
+        listed[repo] = ListedRepository(snapshot, is_fork="fork" in name, has_issues=name != "mute", topics=topics)
+        if "unserved" not in name:
+            state.repositories = state.repositories.set(repo, Repository(snapshot, INSTALLATION))
+    for user, library in (("api", "core"), ("web", "api")):
+        use = Use(ids[user], ids[library], library, next(iter(PinKind)))
+        MANIFEST_SUMMARIES.put(state, ids[user], ManifestSummary(uses=(use,)), None)
+    typed = TypedPlan(text, tuple(given.split()), CHECKOUT)
+    visible = [repo for name, repo in ids.items() if name not in hidden]
+    scope = build_typed_scope(typed, visible, state, is_operator=not hidden)
+    placement = place_typed_plan(typed, scope, ChoiceFacts(listed, failing=[ids.get("failing")]))
+    return [listed[repo].snapshot.name.name for repo in placement.repos], placement.choice
+
+
+@pytest.mark.parametrize(
+    ("given", "names"),
+    [
+        ("ALL", ALL),
+        ("'Shop-*',docs", "docs shop-cart shop-till"),
+        ("acme/shop-c???", "shop-cart"),
+        ("topic:Backend", "api core"),
+        ("users:core", USERS),
+        ("tous sauf shop-*, docs", USERS),
+    ],
+)
+def test_option_replaces_what_the_sentence_says(given, names):
+    assert sorted(place("add it to web", given)[0]) == names.split()
+
+
+SENTENCES = {
+    ALL: (
+        "add a security policy to all my repositories",
+        "In every repo, add a licence",
+        "update all 22 of my repos to Node 22",
+        "bump the year across our repositories",
+        "add a licence to all my projects",
+        "copy the licence from core to all other repos",
+        "update actions/checkout everywhere",
+        "add a licence everywhere but keep the year",
+        "add a licence to all repos except those that have one",
+        "add a contributor list to all repos",
+        "ajoute une licence à tous mes dépôts",
+        "mets à jour l’année partout",
+        "dans chacun de mes depots, ajoute une licence",
+        "Licence\n\nWe have none.\nThat is bad.\nPeople ask.\nAdd one to all my repositories.",
+    ),
+    USERS: (
+        "rename turn in core and all its users",
+        "rename turn in `core`, and update its callers",
+        "rename core's turn everywhere it is used",
+        "bump the pin in all repositories that use core",
+        "rename turn in core and in everything that depends on it",
+        "bump the pin in all users of core",
+        "renomme turn dans core et chez tous ses utilisateurs",
+        "renomme turn dans core et les dépôts qui l’utilisent",
+        "corrige tous les dépôts qui dépendent de core",
+        "add it to all my repositories except docs, shop-cart and shop-till",
+        "add it everywhere but in docs or shop-*",
+        "ajoute-le partout, sauf dans docs et shop-*",
+    ),
+    "docs shop-cart shop-till": ("add it to docs and shop-*", "ajoute-le aux dépôts `shop-*` et docs"),
+    "api core": ("add it to all backend repos", "add it to all repositories with the topic backend"),
+    "core": ("add it to all my public repositories", "ajoute-le à tous mes dépôts publics"),
+    "api": (
+        "fix the typo everywhere in api",
+        "in api, use the logger everywhere",
+        "corrige la faute partout dans api",
+        "send a mail to all users of api",
+        "in api, show the banner to all its users",
+        "delete a team and all its users in api",
+        "add caching to all repositories in api",
+        "add it to api, not to all repositories",
+        "add types to test-* files in api",
+    ),
+    CHECKOUT: (
+        "show the banner to all users",
+        "affiche la bannière à tous les utilisateurs",
+        "list all repositories on the home page",
+        "fix the typo everywhere in the manual",
+        "add a header to all *.py files",
+        "format all files in the repo",
+        "Dark mode everywhere\n- a\n- b\n- c\n- show a badge for each repository",
+    ),
+}
+
+
+@pytest.mark.parametrize(("names", "text"), [(names, text) for names in SENTENCES for text in SENTENCES[names]])
+def test_sentence_preselects_repositories_only_where_it_says_that_work_goes(names, text):
+    assert sorted(place(text)[0]) == names.split()
+
+
+def test_repositories_that_get_no_work_are_named_with_the_reason():
+    names, choice = place(given="all my-fork", more=("archived", "fork", "my-fork", "unserved-fork", "mute", "failing"))
+
+    assert {*names} == {*NAMES, "my-fork"}
+    assert {group.reason: group.shown_names for group in choice.left_out} == {
+        "archived": "acme/archived",
+        "fork": "acme/fork, acme/unserved-fork",
+        "no-issues": "acme/mute",
+        "failing": "acme/failing",
+    }
+
+
+def test_repositories_that_may_be_users_are_named_until_their_manifests_are_read():
+    (group,) = place(given="users:core except shop-till", hidden=("docs",))[1].left_out
+
+    assert (group.reason, group.names) == ("unread", ("acme/shop-cart",))
+
+
+def test_plan_over_public_and_private_repositories_lives_in_a_private_one():
+    assert place(given="users:core")[0][0] == "api"
+
+
+def test_hidden_repository_is_neither_chosen_nor_named_nor_a_way_to_its_users():
+    names, choice = place(given="all", more=("fork", "unserved-fork"), hidden=("api", "fork"))
+    assert ("api" in names, choice.left_out) == (False, ())
+
+    names, choice = place(given="users:core", hidden=("api",))
+    assert (names, choice.without_users) == (["core"], choice.repos)
+
+
+@pytest.mark.parametrize(
+    ("text", "given", "words"),
+    [
+        ("add it to sohp-*", "", "matches no repository"),
+        ("add it everywhere except shop-crat", "", 'nearest name is "shop-cart"'),
+        ("add it everywhere except in dcos", "", 'nearest name is "docs"'),
+        ("", "api topic:mobile", '"topic:mobile" matches no'),
+        ("", "all except doc", 'nearest name is "docs"'),
+        ("", "users:", "knows no repository"),
+        ("", "except docs", "no repository is left"),
+        ("", "arch*", "archived: acme/archived"),
+        ("", "archived", "knows no repository"),
+        ("", "all", "201 repositories are meant"),
+    ],
+)
+def test_choice_of_nothing_or_too_much_is_refused(text, given, words):
+    with pytest.raises(FileRefused, match=words):
+        place(text, given, more=("archived", *(f"r{number}" for number in range(195))))
+
+
+@pytest.mark.parametrize(
+    ("words", "unmatched"),
+    [
+        ("except in tests", ("tests",)),
+        ("except in the repos docs, old-* and api", ("old-*", "api")),
+        ("sauf dans le dépôt docs et le web", ()),
+    ],
+)
+def test_exception_that_names_no_visible_repository_is_reported(words, unmatched):
+    assert place(f"add it everywhere {words}", hidden=("api",))[1].unmatched_exceptions == unmatched

@@ -1,9 +1,0 @@
-"""The harness for repairs of pull requests, for a bot that polls instead of getting webhooks."""
-
-from tests.features.claims.harness import MINUTE
-from tests.features.claims.repairs.repair_harness import RepairHarness
-
-
-class PolledShift(RepairHarness):
-    def settle(self) -> None:
-        self.wait(3 * MINUTE)

@@ -1,0 +1,25 @@
+"""Reads what needs the user, and whose turn it is, from the bot of a harness."""
+
+from bot.basics.vocabulary import Language
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.features.oversight.awareness.needs import list_needs
+from bot.features.oversight.awareness.stage.description import describe_plan_stage
+from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.orchestrator.say.audience import Audience
+
+
+def view(harness):
+    return Audience(harness.state, harness.history.get_text, "https://github.com", None, harness.now)
+
+
+def read_needs(harness):
+    return list_needs(view(harness), harness.collect_live_facts())
+
+
+def find_turn(harness, item):
+    return TurnFinder(view(harness).work, harness.collect_live_facts()).find_turn(harness.get_item_id(item))
+
+
+def read_stage(harness, language=Language.ENGLISH):
+    finder = StageFinder(view(harness), harness.collect_live_facts())
+    return describe_plan_stage(harness.get_item_id(harness.plan), finder, language)

@@ -1,0 +1,81 @@
+"""A plan is announced for review after the trial of its pins, unless no runner is going to do that."""
+
+import pytest
+
+from bot.basics.vocabulary import HOUR, PinKind
+from bot.features.agents.runs.merge_test_facts import MergeTestCalled
+from bot.features.agents.runs.pin_facts import PinsCalled
+from bot.features.oversight.awareness.news.events import PLAN_FINISHED, list_events
+from bot.record.payload import Received
+from bot.record.pins import PinTrial
+from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
+from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
+from bot.state.feature_tables.merges import LibraryPin
+from bot.state.feature_tables.pull_tests import CommitResult, UsedStandIn
+from tests.features.agents.runs.joint_harness import WEB, JointHarness
+from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.agents.runs.waits_harness import read_brief
+from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, read_stage, view
+
+pytestmark = pytest.mark.slow
+UNTRIED = "No runner has tried to move the pins"
+
+
+@pytest.fixture
+def harness():
+    """A finished joint run whose app has passed with a stand-in."""
+    harness = JointHarness()
+    harness.app_issue = harness.add(WEB, harness.issue)
+    library = harness.get_item_id(harness.join(harness.job()))
+    harness.settle()
+    app = harness.get_item_id(harness.join(harness.job()))
+    harness.settle()
+    pin = LibraryPin(repo=library.repo, toolchain="uv", package="sums", kind=PinKind.COMMIT)
+    result = CommitResult(harness.state.head_commits[app], "base", PROFILE, stand_ins=(UsedStandIn(pin, (library,)),))
+    harness.propose(Received(PinsCalled(app, result)), "stand-ins")
+    harness.settle()
+    return harness
+
+
+def take_job(harness, kind="pin_trial"):
+    return harness.ask(TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=(kind,)),), stays=False)).job
+
+
+def report_trial(harness, outcome):
+    pull = harness.get_item_id(harness.pulls[WEB])
+    files = MergedFiles(pull.repo, ("base", harness.state.head_commits[pull]))
+    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), trial=PinTrial()))), "trial")
+    harness.wait(1_000)
+
+
+def is_announced(harness):
+    return any(event.kind == PLAN_FINISHED for event in list_events(read_needs(harness), view(harness)))
+
+
+def test_plan_is_announced_once_its_trial_has_passed(harness):
+    assert take_job(harness)
+    assert find_turn(harness, harness.app_issue).cause == "pin-trial"
+    assert read_stage(harness).condition == "at-work"
+    assert not is_announced(harness)
+
+    report_trial(harness, MergeTestOutcome.PASSED)
+
+    assert is_announced(harness)
+    assert UNTRIED not in read_brief(harness)
+
+
+@pytest.mark.parametrize("cause", ["old runner", "lost runner", "fault of the job", "fault of the test"])
+def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_other_writes(harness, cause):
+    writes = [*harness.iter_app_writes()]
+    job = take_job(harness, "merge_test" if cause == "old runner" else "pin_trial")
+    if cause == "lost runner":
+        harness.wait(HOUR)
+    elif cause == "fault of the job":
+        harness.ask(ReportJob(lease=job.lease, is_last=True, fault="the disk is full"))
+    elif cause == "fault of the test":
+        report_trial(harness, MergeTestOutcome.FAULT)
+
+    assert is_announced(harness)
+    assert read_stage(harness).condition == "review"
+    assert UNTRIED in read_brief(harness)
+    assert [write for write in harness.iter_app_writes() if "**Your turn:**" not in write.content] == writes

@@ -1,0 +1,105 @@
+"""Each command is shown with its result on the default branch."""
+
+import pytest
+
+from bot.basics.vocabulary import Language
+from bot.cli.agents.repository_commands.printing import format_base_test
+from bot.features.oversight.preflight.texts import (
+    describe_base_test,
+    describe_command_offer,
+    describe_command_outcome,
+    describe_settings,
+)
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.profiles.saved_commands import describe_commands
+from bot.runner.testing.base_results import describe_suite_run
+from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.runner_api.preflight import BaseTest, CommandOffer, PlannedCommands, Preflight, PreflightFinding, Problem
+from bot.text.secrets import SecretScanner
+from bot.toolchains.project_command import ProjectCommand, place_in_root
+from bot.toolchains.suites.conventions import RunCounts, RunReport
+
+KEY = "the-key-of-the-gateway"
+SETUP = place_in_root(("uv", "sync"), ("npm", "ci"), ("generate",))
+PYTEST, LINT, BUILD = TESTS = place_in_root(("pytest",), ("lint",), ("build",))
+OLD_FAILURES = CommandRun(PYTEST, "pytest", False, RunReport(RunCounts(251, 2), ("a", "b"), has_names=True))
+RED_LINT = CommandRun(LINT, "lint", False, detail="it exited with code 1", output=f"\x1b[31mbad {KEY}\n")
+
+
+def describe(run):
+    profile = AgentLaunchProfile("kilo", setup=SETUP, test=TESTS)
+    return describe_suite_run(BaseTest("kilo", "acme/api", "main"), run, profile, SecretScanner([KEY]))
+
+
+def test_red_base_that_can_be_compared_is_no_warning():
+    test = describe(SuiteRun((OLD_FAILURES, CommandRun(BUILD, "build", True))))
+
+    assert (test.outcome, test.has_problem) == ("failed", False)
+    assert "They hold nothing up" in format_base_test(test)[-1]
+
+
+def test_only_the_first_failed_tests_are_named_and_without_secrets():
+    report = RunReport(RunCounts(1, 5), (f"a[{KEY}]", *"bcde"), has_names=True)
+
+    lines = format_base_test(describe(SuiteRun((CommandRun(PYTEST, "pytest", False, report),))))
+
+    assert [line for line in lines if " - " in line] == ["    - a[***]", "    - b", "    - c", "    - and 2 more"]
+
+
+def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on():
+    test = describe(SuiteRun((OLD_FAILURES, RED_LINT, CommandRun(BUILD, "build", True))))
+
+    _, *lines, sentence = format_base_test(test)
+    for words in ("Warning: ", '"not checked"', "`lint` (it exited with code 1)", "--test ", "--ask-agent"):
+        assert words in sentence
+    assert "hold nothing up" not in sentence
+    assert "non vérifiées" in describe_base_test(test, Language.FRENCH)
+    assert lines[len(SETUP) :] == [
+        "  test   pytest: 251 pass, 2 fail already",
+        "    - a",
+        "    - b",
+        "  test   lint: fails already, and names no test, so it checks nothing",
+        "    | bad ***",
+        "    | --- it exited with code 1",
+        "  test   build: passes",
+    ]
+    assert describe_command_outcome(test.commands[-3], Language.FRENCH) == "251 réussissent, 2 échouent déjà"
+
+
+@pytest.mark.parametrize(
+    ("run", "outcomes"),
+    [
+        (SuiteRun((RED_LINT,)), "passes passes passes not-run checks-nothing not-run"),
+        (
+            SuiteRun(set_up_failure=SetUpFailure(SETUP[1], "npm ci", "it exited with code 1")),
+            "passes set-up-fails not-run not-run not-run not-run",
+        ),
+    ],
+)
+def test_base_on_which_nothing_can_be_compared_is_a_warning_that_names_the_way_on(run, outcomes):
+    test = describe(run)
+
+    assert test.has_problem
+    assert [result.outcome for result in test.commands] == outcomes.split()
+    assert "`ecos run tests acme/api --ask-agent`" in format_base_test(test)[-1]
+
+
+def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
+    profile = AgentLaunchProfile("kilo", test=(ProjectCommand(("check",), variables=(("API_KEY", KEY),)),))
+
+    planned = describe_commands(profile, "acme/api", {"HOME": str(tmp_path)})
+
+    assert planned.lines.test == ("API_KEY='***' check",)
+
+
+@pytest.mark.parametrize("language", Language)
+def test_several_commands_get_a_line_each(language):
+    planned = PlannedCommands("kilo", "acme/api", setup=("uv sync",), test=("pytest", "npm test (in web)"))
+    offer = CommandOffer({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
+
+    (settings,) = describe_settings(Preflight(commands=(planned,)), language)
+    offered = describe_command_offer(PreflightFinding(Problem.NO_TESTS, "acme/api"), offer, language)
+
+    for text in (settings, offered):
+        assert [line.split("`")[1] for line in text.splitlines()[1:]] == ["uv sync", "pytest", "npm test (in web)"]

@@ -1,0 +1,224 @@
+"""How the comparison of a plan with its linked work is rendered as a section."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from html import unescape
+
+import pytest
+
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
+from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.findings import compute_findings
+from bot.crews.port import Finished
+from bot.features.plans.drafts.writers.plan_comparison import (
+    MAX_NAMES_PER_STATE,
+    MAX_SECTION_CHARS,
+    render_comparison_section,
+)
+from bot.lab.sandbox.markup import render
+from bot.record.draft import DraftAuthorKind, DraftPurpose
+from tests.crews.plan import BRIEF, make_work_fact
+from tests.features.plans.drafts.sections import strip_markup
+
+TARGET = IssueId(RepoId(1), 29)
+
+
+def brief(
+    *words: str,
+    ticked: bool | None = False,
+    works: Iterable[WorkFact] = (),
+    language: Language = Language.ENGLISH,
+    omitted: int = 0,
+) -> Brief:
+    """A plan of tasks with these words; the first names all of ``works``."""
+    works = tuple(works)
+    named = tuple(work.id for work in works)
+    items = tuple(
+        TheoryFact(FactId(f"T{nth}"), PlanLineKind.TASK, words, ticked, named if nth == 1 else ())
+        for nth, words in enumerate(words, 1)
+    )
+    return Brief(DraftPurpose.LINK_THEORY, TARGET, "WAZAA#29", "", Visibility.PUBLIC, language, items, works, omitted)
+
+
+def shown(made: Brief, *pairs: PlanWorkPair, engine: DraftAuthorKind = DraftAuthorKind.CREW) -> str:
+    refs = {fact.item: fact.ref for fact in made.work}
+    finished = Finished(pairs, engine, model="ollama/qwen")
+    found = compute_findings(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
+    return render_comparison_section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
+
+
+def rows(text: str) -> list[str]:
+    """What a reader sees of the sentences."""
+    return [strip_markup(line.removeprefix("- ")) for line in text.splitlines() if line.startswith("- ")]
+
+
+def test_plan_comparison_is_rendered_in_english() -> None:
+    assert rows(shown(BRIEF, PlanWorkPair(FactId("T4"), FactId("W7")))) == [
+        "“Snapshots of the State Machine” is ticked, but WAZAA#20 is still open.",
+        "“Compaction, phase 2” is not ticked, but FLUENCE#10 is closed.",
+        "“Leases” (ticked)",
+        "“Pre-vote”",
+        "“Hash chain”: octo/docs#8 (“Fix the closed door of the shed”, found by a model) is still open.",
+    ]
+    assert "**2 lines of the plan name their issue and agree with it:** 1 done, 1 in progress." in shown(BRIEF)
+
+
+def test_plan_comparison_is_rendered_in_french() -> None:
+    given_up = PlanWorkPair(FactId("T8"), FactId("W8"))
+    french = replace(BRIEF, language=Language.FRENCH)
+    assert rows(shown(french, given_up, engine=DraftAuthorKind.TEMPLATE)) == [
+        "“Snapshots of the State Machine” est coché, mais WAZAA#20 est encore ouvert.",
+        "“Compaction, phase 2” n'est pas coché, mais FLUENCE#10 est fermé.",
+        "“Hash chain”",
+        "“Leases” (coché)",
+        "“Pre-vote” : octo/docs#9 (“Ledger, given up”, trouvé par ses mots) a été fermé sans être fusionné.",
+        "octo/docs#8 (“Fix the closed door of the shed”) est encore ouvert.",
+    ]
+    assert "**2 lignes du plan nomment leur issue et concordent avec elle :** 1 faite, 1 en cours." in shown(french)
+
+
+A = make_work_fact(1, "FLUENCE#1", "Ledger", ItemState.OPEN)
+B = make_work_fact(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
+
+
+@pytest.mark.parametrize(
+    ("words", "told"),
+    [
+        ("Ledger (FLUENCE#1)", "“Ledger”"),
+        ("Ledger (#1, #2)", "“Ledger”"),
+        ("Ledger · FLUENCE#1", "“Ledger”"),
+        ("See also FLUENCE#1.", "“See also …”"),
+        ("FLUENCE#1, #2 for the disk", "“for the disk”"),
+        ("#1: Ledger - octo/fluence#2", "“Ledger”"),
+        ("FLUENCE #1 / FLUENCE #2 Ledger", "“Ledger”"),
+        ("Ledger #1 on disk", "“Ledger … on disk”"),
+        ("Ledger, blocked by FLUENCE#3 and GH-2", "“Ledger, blocked by FLUENCE#3 and …”"),
+        ("Ledger of SECRET#1, SECRET #2 (#1)", "“Ledger of SECRET#1, SECRET …”"),
+    ],
+)
+def test_quoted_plan_line_omits_issue_references_that_the_sentence_already_names(words: str, told: str) -> None:
+    works = (A, B)
+
+    (row,) = rows(shown(brief(words, works=works, ticked=True)))
+
+    assert row == f"{told} is ticked, but FLUENCE#1 is still open; FLUENCE#2 is merged."
+
+
+@pytest.mark.parametrize(
+    ("ticked", "works", "told"),
+    [
+        (True, (A,), "Ticked, but FLUENCE#1 (“Ledger”) is still open."),
+        (False, (B,), "Not ticked, but FLUENCE#2 (“Disk”) is merged."),
+    ],
+)
+def test_plan_line_with_only_an_issue_reference_is_shown_with_the_issue_title(
+    ticked: bool, works: tuple[WorkFact, ...], told: str
+) -> None:
+    assert rows(shown(brief(works[0].ref, ticked=ticked, works=works))) == [told]
+
+
+def test_long_list_of_linked_issues_is_truncated_with_a_count() -> None:
+    works = [make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, MAX_NAMES_PER_STATE + 4)]
+
+    (row,) = rows(shown(brief("Ledger", works=works, ticked=True)))
+    (all_named,) = rows(shown(brief("Ledger", works=works[:-2], ticked=True)))
+
+    assert row.endswith(f"a/b#{MAX_NAMES_PER_STATE} and 3 more are still open.")
+    assert all_named.endswith(f"a/b#{MAX_NAMES_PER_STATE} and a/b#{MAX_NAMES_PER_STATE + 1} are still open.")
+
+
+def test_same_issue_number_from_another_repository_stays_in_the_quoted_plan_line() -> None:
+    """The crew found FLUENCE#1 for it; `#1` and SECRET#1 are others."""
+    made = replace(brief("Answer RFC #1, SECRET#1"), work=(A,))
+
+    assert rows(shown(made, PlanWorkPair(FactId("T1"), A.id))) == [
+        "“Answer RFC #1, SECRET#1”: FLUENCE#1 (“Ledger”, found by a model) is still open."
+    ]
+
+
+def test_plan_line_that_is_a_url_is_shown_as_code() -> None:
+    assert "- `https://x.example/a` (ticked)" in shown(brief("https://x.example/a", ticked=True))
+
+
+def test_comparison_section_is_truncated_at_its_size_limit() -> None:
+    text = shown(brief(*["word " * 23] * 400))
+
+    assert len(text) < MAX_SECTION_CHARS + 500
+    assert "… and 148 more" in text
+
+
+def test_comparison_section_names_its_matching_method_and_counts_omitted_items() -> None:
+    assert "by the model `ollama/qwen`" in shown(brief("x"))
+    assert "by comparing words, without a model" in shown(brief("x"), engine=DraftAuthorKind.TEMPLATE)
+    assert "not compared: 12." in shown(brief("x", omitted=12))
+    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=DraftAuthorKind.TEMPLATE)
+
+
+def test_contradictions_and_gaps_come_first_with_the_marked_sentences_of_the_model() -> None:
+    passages = ("Log on disk", "Log in Redis", "Fast appends", "Gossip", "Written once", "A definition")
+    theory = (TheoryFact(FactId(f"T{nth}"), PlanLineKind.PASSAGE, words) for nth, words in enumerate(passages, 1))
+    document = replace(brief(), theory=tuple(theory), work=(A, B))
+    pairs = [PlanWorkPair(FactId(line), work.id) for line, work in (("T1", B), ("T2", B), ("T3", A), ("T5", A))]
+    explanations = (
+        Explanation(FactId("T1"), how="It syncs each entry."),
+        Explanation(FactId("T2"), conflict="It uses a file."),
+        Explanation(FactId("T3"), how="It batches.", missing="Nothing measures 10 ms."),
+        Explanation(FactId("T4"), missing="No work spreads notices."),
+    )
+    finished = Finished(tuple(pairs), DraftAuthorKind.CREW, explanations=explanations)
+    refs = {fact.item: fact.ref for fact in document.work}
+
+    text = render_comparison_section(document, compute_findings(document, pairs, explanations), finished, refs.get)
+
+    assert [line for line in text.splitlines() if line][1:-1] == [
+        "🤖 marks the words of a language model. They can be wrong. States, counts and links are ecos's own.",
+        "**Plan and work disagree**",
+        "- “Log in Redis”: FLUENCE#2 (“Disk”) is merged.",
+        "  - Conflict: 🤖 *It uses a file.*",
+        "**No work identified**",
+        "- “Gossip”",
+        "  - Missing: 🤖 *No work spreads notices.*",
+        "**Partly covered**",
+        "- “Fast appends”: FLUENCE#1 (“Ledger”) is still open.",
+        "  - 🤖 *It batches.*",
+        "  - Missing: 🤖 *Nothing measures 10 ms.*",
+        "**In progress**",
+        "- “Written once”: FLUENCE#1 (found by a model) is still open.",
+        "**Done**",
+        "- “Log on disk”: FLUENCE#2 is merged.",
+        "  - 🤖 *It syncs each entry.*",
+    ]
+
+
+def test_markdown_and_mentions_in_quoted_plan_lines_are_escaped() -> None:
+    text = shown(brief("*bold* [a](b) #12 @mona <b>"))
+
+    assert "“\\*bold\\* \\[a\\] \\(b\\) \\#<!-- -->12 mona ‹b›”" in text
+
+
+def test_quoted_plan_line_keeps_the_slashes_of_formulas_and_paths() -> None:
+    assert rows(shown(brief("Bear (n-1)/2 faults in ~/log, then /ecos merge"))) == [
+        "“Bear (n-1)/2 faults in ~/log, then ecos merge”"
+    ]
+
+
+def test_math_syntax_in_a_plan_line_cannot_hide_words() -> None:
+    text = shown(brief("A plan that is $%not$ done"))
+
+    page = render(text, lambda *_: "https://x/1")
+    assert "$%" not in text
+    assert "A plan that is $%not$ done" in unescape(re.sub(r"<[^>]*>", "", str(page)))
+
+
+def test_issue_references_in_quoted_plan_lines_are_not_autolinked() -> None:
+    asked: list[object] = []
+
+    def resolve(*named: object) -> str:
+        asked.append(named)
+        return "https://x/1"
+
+    page = render(shown(brief("Dashboard (Extension #1), FLUENCE#20, GH-3, octo/docs#4")), resolve)
+
+    assert asked == []
+    assert "Extension #1" in unescape(re.sub("<.*?>", "", page))

@@ -1,0 +1,59 @@
+"""Builds the facts of a merge by hand. By default all is read, and nothing holds a pull request."""
+
+from bot.basics.vocabulary import HOUR, IssueId
+from bot.features.pulls.merging.candidate import Hold
+from bot.features.pulls.merging.check_reports import PullChecks
+from bot.features.pulls.merging.ci_results import CiResults
+from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
+from bot.record.snapshots import Actor
+from bot.state.check_judge import CheckOutcome, CheckResult, judge_checks
+from bot.state.feature_tables.merges import ALREADY_READY, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
+
+LIB, APP, SITE, OTHER = (IssueId(repo, 9) for repo in (1, 2, 3, 4))
+ISSUE = IssueId(1, 5)
+ANNA = Actor(7, "anna")
+ASKED_AT = 1_772_442_000_000
+NOW = ASKED_AT + HOUR
+REQUEST_ENTRY = 100
+
+
+def make_check(name, outcome, began=0, **more):
+    return CheckResult(name, name, CheckOutcome(outcome), began, **more)
+
+
+def make_checks(*, expected=(), required=(), gate=None, is_whole=True, ready_at=0, began=0, results=(), **outcomes):
+    """Return the judged checks of a commit, on which each named check has its outcome."""
+    results = (*results, *(make_check(name, outcome, began) for name, outcome in outcomes.items()))
+    gates = (make_check("ecos", gate),) if gate else ()
+    report = judge_checks(results, [make_check(name, "missing") for name in expected])
+    return PullChecks(report, CiResults(results, gates, is_whole), required, ready_at)
+
+
+def make_pull(pull=LIB, *, pinned=(), shown=(), state="clean", unread=(), **facts):
+    """Return the facts of a pull request. ``pinned`` and ``shown`` have the fields that differ from the usual."""
+    return PullFacts(
+        pinned=PinnedPull(pull, "head", "main", **{"ready_at": ALREADY_READY, **dict(pinned)}),
+        shown=PullState(**{"head": "head", "base": "main", "mergeable": True, "mergeable_state": state, **dict(shown)}),
+        read=frozenset(Reading).difference(unread),
+        **{"checks": make_checks(tests="passed"), "base_commit": "tip", **facts},
+    )
+
+
+def make_merge(*pulls, left_out=(), now=NOW, despite_checks=False, **more):
+    request = MergeRequest(ANNA, ASKED_AT, tuple(facts.pinned for facts in pulls), despite_checks, entry=REQUEST_ENTRY)
+    return MergeFacts(
+        request=request, pulls={facts.pinned.pull: facts for facts in (*pulls, *left_out)}, now=now, **more
+    )
+
+
+def stop(stage, cause=None, *items, names=(), **more):
+    return Hold(MergeStage(stage), cause and MergeNote(MergeCause(cause), tuple(names), items, **more))
+
+
+def wait(cause, *items, **more):
+    return stop("waiting", cause, *items, **more)
+
+
+def list_rows(table):
+    """Return the arguments of ``parametrize`` for a table whose keys name its rows."""
+    return {"argvalues": table.values(), "ids": list(table)}

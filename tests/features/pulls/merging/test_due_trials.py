@@ -1,0 +1,65 @@
+"""When the pins of a pull request are tried, and when a failed trial holds its merge."""
+
+import pytest
+
+from bot.basics.vocabulary import ItemState, PinKind
+from bot.features.pulls.merging.stored_facts import collect_stored_facts
+from bot.record.pins import PinTrial
+from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
+from bot.state.feature_tables.merges import LibraryPin
+from bot.state.feature_tables.pin_trials import is_trial_due
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
+from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
+from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows
+
+
+def make_trial(outcome="passed", *, app=HEAD, library=HEAD):
+    files = (MergedFiles(APP.repo, (TIP, app)), MergedFiles(LIB.repo, (TIP, library)))
+    return MergeTest(MergeTestOutcome(outcome), files, trial=PinTrial(has_failed=outcome == "failed"))
+
+
+def make_desk(tests, *, requested=OTHER, library=ItemState.OPEN, awaits_repair=False):
+    desk = CannedDesk(pin(requested))
+    stand_in = UsedStandIn(LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), (LIB,))
+    desk.put(PULL_TESTS, APP, PullTests((CommitResult(HEAD, TIP, "kilo", stand_ins=(stand_in,)),)))
+    desk.put(MERGE_TESTS, APP, tuple(tests))
+    desk.put(REPAIRS, APP, RepairState(requests=(Request("dependency-changed:1", NOW),) * awaits_repair))
+    desk.observe(LIB, library, NOW)
+    desk.state.head_commits = desk.state.head_commits.update({APP: HEAD, LIB: HEAD})
+    return desk
+
+
+FAILED = make_trial("failed")
+TRIALS = {
+    "never tried": ([], {}, True),
+    "passed": ([make_trial()], {}, False),
+    "could not run": ([make_trial("fault")], {}, True),
+    "program has moved": ([make_trial(app=NEW)], {}, True),
+    "library has moved": ([make_trial(library=NEW)], {}, True),
+    "repair is due": ([FAILED], {"awaits_repair": True}, False),
+    "repair has changed nothing": ([FAILED], {}, True),
+    "failed again": ([FAILED, FAILED], {}, False),
+    "a request orders its own": ([], {"requested": APP}, False),
+    "library was rejected": ([], {"library": ItemState.CLOSED}, False),
+    "real move is due": ([], {"library": ItemState.MERGED}, False),
+}
+
+
+@pytest.mark.parametrize(("tests", "options", "is_due"), **list_rows(TRIALS))
+def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
+    assert is_trial_due(APP, make_desk(tests, **options).state) is is_due
+
+
+@pytest.mark.parametrize(
+    ("test", "awaits_repair", "holds"),
+    [
+        (FAILED, True, True),
+        (FAILED, False, False),
+        (make_trial(), True, False),
+        (make_trial("failed", app=NEW), True, False),
+    ],
+)
+def test_failed_trial_holds_the_merge_until_its_repair_or_a_new_commit(test, awaits_repair, holds):
+    desk = make_desk([test], requested=APP, awaits_repair=awaits_repair)
+    assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].awaits_pin_repair is holds

@@ -1,0 +1,158 @@
+"""Who is outside a merge, who tests them, and which of their results hold it."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import Language, PinKind, Visibility
+from bot.features.pulls.merging.outside.announcing import add_outside_users, list_pulls_reaching
+from bot.features.pulls.merging.outside.guard import judge_user_tests
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.prediction import foresee_outside_users
+from bot.orchestrator.say.audience import Audience
+from bot.record.fact import RepositoryObserved
+from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.policy import Agent
+from bot.state.feature_tables.merge_tests import (
+    USER_TESTS,
+    MergedFiles,
+    MergeTest,
+    MergeTestGap,
+    MergeTestOutcome,
+    UncheckedCommand,
+)
+from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan, OutsideUser, UntestedReason
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
+from tests.features.pulls.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, pin
+from tests.features.pulls.merging.judge_harness import APP, LIB, OTHER, REQUEST_ENTRY, SITE
+
+FOLLOWER = OutsideUser(APP.repo, follows_branch=True, tester="coder")
+USER_FILES = MergedFiles(APP.repo, (TIP,))
+LIBRARY_FILES = MergedFiles(LIB.repo, (TIP, HEAD))
+LINT = (UncheckedCommand("lint", "lint"),)
+OFFER = MergeTestOffer("coder", (RepositoryPattern("*", has_tests=True),))
+
+
+def add_use(desk, user, library, *, follows=True):
+    use = Use(user.repo, library.repo, "package", PinKind.COMMIT, follows_branch=follows)
+    desk.put(MANIFEST_SUMMARIES, user.repo, ManifestSummary(uses=(use,)))
+
+
+def make_desk(*pinned, tests=()):
+    """Return a desk on which ``app`` follows ``lib``."""
+    desk = CannedDesk(*pinned)
+    names = tuple(repository.snapshot.name for repository in desk.state.repositories.values())
+    desk.state.policy = replace(desk.state.policy, agents=(Agent("coder", repositories=names),))
+    add_use(desk, APP, LIB)
+    desk.put(USER_TESTS, LIB, tuple(tests))
+    return desk
+
+
+def make_test(outcome="passed", **fields):
+    usual = {"files": (USER_FILES, LIBRARY_FILES), "entry": REQUEST_ENTRY + 1}
+    return MergeTest(MergeTestOutcome(outcome), **usual | fields)
+
+
+def list_users(desk, *pulls, offers=(OFFER,), is_named=True):
+    return add_outside_users(pulls or [pin()], desk.state, lambda _: is_named, offers)[0].outside_users
+
+
+def change_repository(desk, pull, **fields):
+    desk.tell(RepositoryObserved(replace(desk.state.repositories[pull.repo].snapshot, **fields), 1))
+
+
+def test_users_without_a_pull_request_are_outside_and_a_pin_ends_the_chain():
+    desk = make_desk()
+    add_use(desk, SITE, APP)
+    add_use(desk, OTHER, LIB, follows=False)
+
+    def map_followers(*pulls):
+        return {NAMES[user.repo]: user.follows_branch for user in list_users(desk, *pulls)}
+
+    assert map_followers() == {"app": True, "site": True, "other": False}
+    assert map_followers(pin(dependents=(APP,)), pin(APP)) == {"site": True, "other": False}
+    assert map_followers(pin(), pin(APP), pin(OTHER)) == {"app": True, "site": True}
+    assert map_followers(pin(is_for_side_branch=True)) == {}
+    add_use(desk, APP, LIB, follows=False)
+    change_repository(desk, OTHER, archived=True)
+    assert map_followers() == {"app": False}
+
+
+def test_follower_is_tested_only_with_a_command_and_with_code_that_may_run_there():
+    desk = make_desk()
+    untested = (replace(FOLLOWER, tester=""),)
+
+    assert list_users(desk) == (FOLLOWER,)
+    assert list_users(desk, pin(test_plan=MergeTestPlan("coder")), offers=()) == (FOLLOWER,)
+    assert list_users(desk, offers=[replace(OFFER, patterns=())]) == untested
+    assert list_users(desk, offers=[replace(OFFER, is_remote=True)]) == untested
+    assert list_users(desk, pin(test_plan=MergeTestPlan(untested=UntestedReason.UNTRUSTED))) == untested
+    change_repository(desk, LIB, visibility=Visibility.PRIVATE)
+    assert list_users(desk) == untested
+
+
+def test_request_covers_a_failure_only_for_its_commit_and_if_the_list_names_it():
+    desk = make_desk(tests=[make_test("failed")])
+
+    assert list_users(desk)[0].failed_at
+    assert not list_users(desk, pin(head=NEW))[0].failed_at
+    assert not list_users(desk, is_named=False)[0].failed_at
+
+
+def test_user_gets_the_libraries_that_a_followed_one_pins_but_not_its_other_dependents():
+    pinned_library = pin(OTHER, dependents=(LIB, SITE))
+    followed = pin(pins=(LibraryPin(OTHER.repo, "uv", "other", PinKind.COMMIT),), dependents=(SITE,))
+
+    reaching = list_pulls_reaching(APP.repo, followed, [pinned_library, followed, pin(SITE)], make_desk().state)
+
+    assert reaching == [pinned_library, followed]
+
+
+RESULTS = {
+    "none": ({}, [], "waiting"),
+    "no tester": ({"tester": ""}, [], None),
+    "passed": ({}, [make_test()], None),
+    "failed": ({}, [make_test("failed")], "checks-failed"),
+    "failure was named": ({"failed_at": 1}, [], None),
+    "failed after a named gap": ({"gap": make_test("base-fails").gap}, [make_test("failed")], "checks-failed"),
+    "before the request": ({}, [make_test(entry=REQUEST_ENTRY - 1)], "waiting"),
+    "user has moved": ({}, [make_test(files=(MergedFiles(APP.repo, (NEW,)), LIBRARY_FILES))], "waiting"),
+    "library has moved": ({}, [make_test(files=(USER_FILES, MergedFiles(LIB.repo, (NEW, HEAD))))], "waiting"),
+    "without the library": ({}, [make_test(files=(USER_FILES,))], "waiting"),
+    "with stand-ins": ({}, [make_test(has_stand_ins=True)], "waiting"),
+    "no command": ({}, [make_test("no-command")], "checks-failed"),
+    "gap": ({}, [make_test(unchecked_commands=LINT)], "checks-failed"),
+    "named gap": ({"gap": MergeTestGap(LINT)}, [make_test(unchecked_commands=LINT)], None),
+    "wider gap": ({"gap": MergeTestGap(LINT)}, [make_test("base-fails")], "checks-failed"),
+}
+
+
+@pytest.mark.parametrize(("announced", "tests", "stage"), RESULTS.values(), ids=RESULTS)
+def test_merge_goes_on_only_with_a_current_pass_or_what_the_list_named(announced, tests, stage):
+    desk = make_desk(pin(outside_users=(replace(FOLLOWER, **announced),)), tests=tests)
+
+    hold = asyncio.run(judge_user_tests(desk.make_candidate(), desk.send, TIP))
+
+    assert (hold and hold.stage) == stage
+
+
+@pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
+def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests(language):
+    desk = CannedDesk()
+    change_repository(desk, OTHER, visibility=Visibility.PRIVATE)
+
+    def describe_warnings():
+        audience = Audience(desk.state, lambda _: None, "", desk.state.repositories[LIB.repo].snapshot, desk.now)
+        in_merge = describe_outside_users([pin(), pin(APP)], audience, language)
+        in_review = describe_outside_users(foresee_outside_users([LIB, APP], audience), audience, language)
+        assert in_review == in_merge
+        return in_merge
+
+    assert describe_warnings() == {}
+    desk.put(MANIFEST_SUMMARIES, LIB.repo, ManifestSummary(packages=(("lib", "1.0"),)))
+    desk.put(MANIFEST_SUMMARIES, APP.repo, ManifestSummary())
+    [(pull, words)] = describe_warnings().items()
+    assert (pull, "site`" in words, "other" in words) == (LIB, True, False)
+    desk.put(MANIFEST_SUMMARIES, SITE.repo, ManifestSummary())
+    assert describe_warnings() == {}

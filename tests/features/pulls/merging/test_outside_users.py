@@ -1,0 +1,134 @@
+"""A library's users outside a plan, in comments, the terminal and the dashboard. The tests play the runner."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
+from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.commits import tip
+from bot.record.merge_tests import RepositoryPattern
+from bot.record.plain import from_plain, to_plain
+from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
+from bot.runner_api.merge_tests import ReportedFiles, ReportUserTest, UserTestJob
+from bot.runner_api.preflight import PreflightRequest, Problem
+from bot.runner_api.runs import Enroll
+from tests.dashboard.visitor import Visitor
+from tests.features.pulls.merging.desk import FIRST, MergeHarness
+from tests.features.pulls.merging.pages_harness import locate
+
+pytestmark = [pytest.mark.slow]
+
+
+class UserDesk(MergeHarness):
+    """A merge harness in which ``user`` follows the first repository, and only it has a test command."""
+
+    def __init__(self, user):
+        super().__init__()
+        self.course = replace(self.course, limits=replace(self.course.limits, finds_plan_files=True))
+        self.crash_and_restart()
+        self.act(acts.WriteFile("anna", RepoName("gerivdb", "DevTools"), "pyproject.toml", '[project]\nname = "tools"'))
+        requirement = "tools @ git+https://github.com/gerivdb/DevTools"
+        self.act(acts.WriteFile("anna", RepoName("gerivdb", user), "requirements.txt", requirement))
+        self.end_checks()
+        self.settle()
+        self.ask(Enroll("tester"))
+        patterns = (RepositoryPattern(f"*/{user.lower()}", has_tests=True),)
+        profile = OfferedProfile(name="tester", kinds=("merge_test", "user_test"), patterns=patterns)
+        self.job_request = TakeJob(runner="laptop", profiles=(profile,))
+        self.ask(self.job_request)
+
+    def write(self, command):
+        self.comment("anna", self.plan, command)
+        self.settle()
+
+    def report_failure(self):
+        leased = self.ask(self.job_request).job
+        job = from_plain(UserTestJob, leased.order.content)
+        (head,) = job.heads
+        store = self.world.store
+        files = (
+            ReportedFiles(job.user.id, (tip(store, job.user.id),)),
+            ReportedFiles(head.repository_id, (tip(store, head.repository_id), head.commit)),
+        )
+        result = to_plain(ReportUserTest("failed", files, new_failures=("test_vat",)))
+        assert self.ask(ReportJob(lease=leased.lease, result=result, is_last=True)).is_recorded
+        self.settle()
+
+
+@pytest.mark.guard
+def test_failing_user_stops_the_merge_until_a_list_or_the_thread_has_named_it():
+    desk = UserDesk("Extension")
+    earlier_list = desk.list_shown()
+    desk.write("/ecos merge")
+    assert "ecos first tests `Extension`" in desk.read_thread()
+
+    desk.report_failure()
+
+    assert desk.list_merged() == []
+    assert "`Extension` fails with this change. Newly failing: `test_vat`." in desk.read_last_comment()
+    with pytest.raises(UserMistake, match="has changed since it was listed"):
+        desk.ask(RequestMerge(desk.plan, earlier_list))
+    desk.comment_and_settle("anna", FIRST, "/ecos merge")
+    assert "Nothing is merged yet" in desk.read_last_comment(FIRST)
+    desk.write("/ecos merge")
+    assert len(desk.list_merged()) == 3
+
+
+@pytest.mark.guard
+def test_private_user_stops_each_public_request_and_only_the_operator_sees_it():
+    desk = UserDesk("Vault")
+    for _ in range(2):
+        desk.write("/ecos merge")
+        desk.report_failure()
+    desk.write("/ecos plan")
+
+    assert desk.list_merged() == []
+    pages = [str(Visitor(desk, "rita").json(locate(kind, desk))) for kind in ("review", "merge")]
+    for text in (desk.read_thread(), desk.read_thread(FIRST), *pages):
+        assert not re.search("Vault|test_vat|outside this|ecos:warned", text)
+    assert "`Vault` fails" in desk.ask(ListMerge(desk.plan)).warnings[0].note
+    desk.merge()
+    assert len(desk.list_merged()) == 3
+
+
+@pytest.mark.parametrize("by_comment", [True, False])
+def test_one_step_proposes_an_issue_for_a_user_whose_first_was_dropped(by_comment):
+    desk = UserDesk("Extension")
+    dropped = desk.create_issue("anna", "Extension", "Follow", f"Part of gerivdb/{desk.plan}")
+    desk.do(acts.CloseIssue, dropped, completed=False)
+    desk.write("/ecos plan")
+    findings = desk.ask(PreflightRequest(desk.plan, test_bases=False)).findings
+    assert [row.detail for row in findings if row.problem is Problem.OUTSIDE_USERS] == ["`gerivdb/Extension`"]
+
+    if by_comment:
+        desk.write(re.search("/ecos split [^`]+", desk.read_last_comment())[0])
+    else:
+        anna = Visitor(desk, "anna")
+        form = re.search('value="([^"]+)"><input[^>]+"repositories" value="([^"]+)"', anna.html(locate("review", desk)))
+        anna.post("/actions/split", item=form[1], repositories=form[2])
+        desk.settle()
+
+    assert f"repository: Extension\nskills:\nneeds: {desk.issues[0]}\n" in desk.read_thread()
+    desk.write("/ecos approve")
+    warnings = desk.ask(ListMerge(desk.plan)).warnings
+    assert [row.title for row in warnings] == ["Adapt to the new `DevTools`", "Work"]
+    assert "ecos split" not in warnings[1].note
+
+
+@pytest.mark.guard
+def test_comment_merges_without_the_test_of_a_follower_only_once_the_thread_has_said_so():
+    desk = UserDesk("Extension")
+    desk.write("/ecos plan")
+    assert "ecos first tests `Extension`" in desk.read_last_comment()
+    without_commands = OfferedProfile(name="tester", kinds=("merge_test", "user_test"))
+    desk.ask(TakeJob(runner="laptop", profiles=(without_commands,)))
+
+    desk.write("/ecos merge")
+
+    assert ("Not checked: `Extension`" in desk.read_last_comment(), desk.list_merged()) == (True, [])
+    desk.write("/ecos merge")
+    assert len(desk.list_merged()) == 3

@@ -1,0 +1,139 @@
+"""A request covers a move of pins, and a new trial of it, only as far as its requester has seen them."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import PinKind
+from bot.features.pulls.merging.candidate import AnnouncedCommit
+from bot.features.pulls.merging.pin_coverage import are_changes_covered, judge_new_trial, list_unshown_changes
+from bot.record.pins import PackageChange, PinFate, PinTrial, TriedPin
+from bot.state.feature_tables.merges import LibraryPin
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, pin, show_pull
+from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows, stop
+
+OLD, MERGE, LATER, SIDE = (digit * 40 for digit in "abcd")
+MAIN = [OLD, MERGE, LATER, TIP]
+PINS = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), LibraryPin(OTHER.repo, "uv", "other", PinKind.RELEASE))
+UNITS = PackageChange("units", "2.0", "registry", "hash")
+LIBRARY = PackageChange("lib", MERGE, "git", "hash")
+SHOWN = PinTrial(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
+PINNED = pin(APP, pins=PINS, trial=SHOWN)
+CHANGES = {
+    "as shown": (UNITS, True),
+    "later release": (replace(UNITS, version="2.1"), False),
+    "other hash": (replace(UNITS, digest="other"), False),
+    "other source": (replace(UNITS, source="mirror"), False),
+    "source that was not shown as new": (replace(UNITS, has_new_source=True), False),
+    "other package": (replace(UNITS, package="more"), False),
+    "removal": (replace(UNITS, is_removed=True), False),
+    "library's commit": (LIBRARY, True),
+    "library's old tag": (replace(LIBRARY, version="v1", is_removed=True), True),
+    "library's branch": (replace(LIBRARY, version="work"), False),
+    "branch that looks like a commit": (replace(LIBRARY, version=MERGE[:12]), False),
+    "library's fork": (replace(LIBRARY, source="fork", has_new_source=True), False),
+    "library's shown source": (replace(LIBRARY, source="renamed", has_new_source=True), True),
+    "library's release": (PackageChange("other", "1.1", "registry"), True),
+    "library's release from elsewhere": (PackageChange("other", "1.1", "mirror", has_new_source=True), False),
+}
+
+
+@pytest.mark.parametrize(("change", "is_covered"), **list_rows(CHANGES))
+def test_move_may_differ_from_its_trial_only_in_the_versions_of_libraries(change, is_covered):
+    assert list_unshown_changes([change], PINNED) == ([] if is_covered else [change])
+
+
+@pytest.mark.parametrize(
+    ("named", "version", "is_covered"),
+    [("", "1.10", True), ("", "0.9", False), ("2.0", "2.0.0", True), ("2.0", "1.10", False)],
+)
+def test_release_must_be_the_named_one_or_else_newer(named, version, is_covered):
+    changes = [PackageChange("other", "1.2", "registry", is_removed=True), PackageChange("other", version, "registry")]
+    pinned = replace(PINNED, pins=(replace(PINS[1], release=named),))
+    assert list_unshown_changes(changes, pinned) == ([] if is_covered else changes[1:])
+
+
+def make_desk(pinned=PINNED, **library_pull):
+    """Return a GitHub whose library has the commits ``MAIN``, and ``SIDE`` on a branch after the merge."""
+    histories = {commit: MAIN[: position + 1] for position, commit in enumerate(MAIN)} | {SIDE: [OLD, MERGE, SIDE]}
+    merged = {"merged_at": format_time(NOW), "merge_commit_sha": MERGE, **library_pull}
+    answers = {"lib/pulls/9": show_pull(**merged), "app/pulls/9": show_pull(APP, head=NEW)}
+    for first, history in histories.items():
+        for second, other_history in histories.items():
+            common = [commit for commit in history if commit in other_history]
+            answers[f"lib/compare/{first}...{second}"] = {"merge_base_commit": {"sha": common[-1]}}
+    desk = CannedDesk(pinned, answers=answers)
+    stood_in = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedStandIn(PINS[0], (LIB,)),))
+    desk.put(PULL_TESTS, APP, PullTests((stood_in, CommitResult(NEW, TIP, "kilo", moved_from=HEAD))))
+    return desk
+
+
+COMMITS = {
+    "the merge": (MERGE, {}, True),
+    "a descendant": (LATER, {}, True),
+    "before the merge": (OLD, {}, False),
+    "on another branch": (SIDE, {}, False),
+    "unknown": (NEW, {}, False),
+    "library is not merged": (MERGE, {"merged_at": None}, False),
+}
+
+
+@pytest.mark.parametrize("was_shown", [False, True])
+@pytest.mark.parametrize(("commit", "library_pull", "is_covered"), **list_rows(COMMITS))
+def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, library_pull, is_covered, was_shown):
+    changes = (replace(LIBRARY, version=commit),)
+    pinned = replace(PINNED, trial=PinTrial(changes=changes) if was_shown else None)
+    desk = make_desk(pinned, **library_pull)
+    assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+
+
+@pytest.mark.parametrize(
+    ("toolchain", "tagged", "is_covered"), [("go", MERGE, True), ("go", OLD, False), ("uv", MERGE, False)]
+)
+def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
+    pinned = replace(PINNED, pins=(replace(PINS[0], toolchain=toolchain),))
+    desk = make_desk(pinned)
+    desk.answers["lib/compare/v1.1.0...v1.1.0"] = {"merge_base_commit": {"sha": tagged}}
+    changes = [replace(LIBRARY, version="1.1.0")]
+    assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+
+
+@pytest.mark.parametrize(("trial", "verdict"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
+def test_commit_with_a_package_that_nobody_saw_stops_the_merge(trial, verdict, monkeypatch):
+    async def read_diff(*_):
+        return {LIBRARY, UNITS}
+
+    monkeypatch.setattr("bot.features.pulls.merging.pin_commit.fetch_package_changes", read_diff)
+    assert make_desk(replace(PINNED, trial=trial)).judge(APP) == verdict
+
+
+UNMOVABLE = (TriedPin(LIB.repo, "lib", PinFate.UNMOVABLE),)
+NEW_TRIALS = {
+    "the same": ({}, {}, None),
+    "fewer changes": ({"changes": ()}, {}, None),
+    "further package": ({"changes": (replace(UNITS, package="more"),)}, {}, ("more",)),
+    "none was shown": ({"changes": (UNITS,)}, {"trial": None}, ("units",)),
+    "further library": ({"pins": (TriedPin(APP.repo, "more", PinFate.MOVES),)}, {}, ("more",)),
+    "pin cannot move": ({"pins": UNMOVABLE}, {}, ("lib",)),
+    "that was shown": ({"pins": UNMOVABLE}, {"trial": replace(SHOWN, pins=UNMOVABLE)}, None),
+    "pin from a registry": ({"pins": (TriedPin(OTHER.repo, "other", PinFate.RELEASE),)}, {}, None),
+    "release is needed now": ({"do_old_pins_pass": False}, {}, ()),
+    "the request waits anyway": ({"do_old_pins_pass": False}, {"awaits_pins": True}, None),
+    "commit will need a review": ({"needs_review": True}, {}, ()),
+}
+
+
+@pytest.mark.parametrize(("found", "request_fields", "names"), **list_rows(NEW_TRIALS))
+def test_new_trial_stops_the_merge_if_it_finds_what_the_list_did_not_show(found, request_fields, names):
+    hold = judge_new_trial(replace(SHOWN, **found), replace(PINNED, **request_fields))
+    assert hold == (None if names is None else stop("checks-failed", "pins-changed", names=names))
+
+
+@pytest.mark.parametrize(
+    ("library", "stops"), [({}, False), ({"pins": PINS}, True), ({"pins": PINS, "awaits_pins": True}, False)]
+)
+def test_first_trial_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
+    hold = judge_new_trial(PinTrial(do_old_pins_pass=False), replace(PINNED, trial=None), [pin(**library)])
+    assert bool(hold) is stops

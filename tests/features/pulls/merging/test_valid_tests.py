@@ -1,0 +1,163 @@
+"""Which earlier test lets a merge go on, and who tests it otherwise."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import IssueId, PinKind, PinStage
+from bot.features.agents.runs.pin_facts import add_result
+from bot.features.pulls.merging.tested import judge_merge_test
+from bot.features.pulls.merging.testers import must_test_later, plan_merge_test
+from bot.record.pins import KeptPin, PinTrial
+from bot.state.feature_tables.merge_tests import (
+    MERGE_TESTS,
+    MergedFiles,
+    MergeTest,
+    MergeTestGap,
+    MergeTestOutcome,
+    UncheckedCommand,
+)
+from bot.state.feature_tables.merges import LibraryPin, MergeStage, MergeTestPlan, UntestedReason
+from bot.state.feature_tables.pull_tests import (
+    PULL_TESTS,
+    CommitResult,
+    PullTests,
+    UsedStandIn,
+    find_pin_stage,
+    list_unmoved_pins,
+    may_fail_for_old_pins,
+)
+from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
+from tests.features.pulls.merging.judge_harness import APP, LIB, REQUEST_ENTRY, list_rows
+
+FILES = MergedFiles(LIB.repo, (TIP, HEAD))
+LINT, TYPES = (UncheckedCommand(name, name) for name in ("lint", "types"))
+PLAN = MergeTestPlan("coder", commands_digest="now")
+RESULT = CommitResult(HEAD, TIP, "coder", commands_digest="now")
+EARLIER = REQUEST_ENTRY - 1
+
+
+def make_test(outcome="passed", **fields):
+    return MergeTest(MergeTestOutcome(outcome), **{"files": (FILES,), "entry": REQUEST_ENTRY + 1, **fields})
+
+
+def find_cause(tests=(), results=(), plan=PLAN):
+    desk = CannedDesk(pin(test_plan=plan))
+    desk.put(MERGE_TESTS, LIB, tuple(tests))
+    desk.put(PULL_TESTS, LIB, PullTests(tuple(results)))
+    hold = asyncio.run(judge_merge_test(desk.make_candidate(), desk.send))
+    return hold and hold.note.cause
+
+
+TESTS = {
+    "none": ([], "test-due"),
+    "passed": ([make_test()], None),
+    "failed": ([make_test("failed")], "test-failed"),
+    "conflict": ([make_test("conflict")], "test-conflict"),
+    "failed after a pass": ([make_test(), make_test("failed")], "test-failed"),
+    "could not run": ([make_test("fault")], "test-fault"),
+    "had no command": ([make_test("no-command")], "test-fault"),
+    "base fails too": ([make_test("base-fails")], "test-fault"),
+    "with stand-ins": ([make_test(has_stand_ins=True)], "test-due"),
+    "on another base": ([make_test(files=(MergedFiles(LIB.repo, (NEW, HEAD)),))], "test-due"),
+    "with another sibling": ([make_test(files=(FILES, MergedFiles(APP.repo, (NEW,))))], "test-due"),
+    "with old failures": ([make_test(has_old_failures=True)], None),
+    "earlier pass": ([make_test(entry=EARLIER)], None),
+    "earlier failure": ([make_test("failed", entry=EARLIER)], "test-due"),
+    "earlier, with old failures": ([make_test(entry=EARLIER, has_old_failures=True)], "test-due"),
+    "earlier, with a gap": ([make_test(entry=EARLIER, unchecked_commands=(LINT,))], "test-due"),
+    "earlier, with other commands": ([make_test(entry=EARLIER, commands_digest="old")], "test-due"),
+}
+
+
+@pytest.mark.parametrize(("tests", "cause"), **list_rows(TESTS))
+def test_merge_goes_on_only_after_a_pass_with_the_same_files(tests, cause):
+    assert find_cause(tests) == cause
+
+
+@pytest.mark.parametrize(
+    ("change", "cause"),
+    [
+        ({"siblings": ((APP.repo, TIP),)}, None),
+        ({"siblings": ((APP.repo, NEW),)}, "test-due"),
+        ({"base": NEW}, "test-due"),
+        ({"only_in_workspace": True}, "test-due"),
+        ({"has_old_failures": True}, "test-due"),
+        ({"unchecked_commands": (LINT,)}, "test-due"),
+        ({"commands_digest": "old"}, "test-due"),
+    ],
+)
+def test_result_of_the_commit_replaces_the_test_only_if_it_is_whole_and_nothing_has_moved(change, cause):
+    assert find_cause(results=[replace(RESULT, **change)]) == cause
+
+
+@pytest.mark.parametrize(
+    ("announced", "unchecked", "cause"), [((LINT, TYPES), (LINT,), None), ((LINT,), (LINT, TYPES), "test-fault")]
+)
+def test_request_covers_only_the_unchecked_commands_that_were_announced(announced, unchecked, cause):
+    plan = replace(PLAN, gap=MergeTestGap(announced))
+    assert find_cause([make_test(unchecked_commands=unchecked)], plan=plan) == cause
+
+
+@pytest.mark.parametrize(
+    ("in_workspace", "is_trusted", "untested"),
+    [((True, False), True, None), ((False, True), True, "workspace"), ((False,), False, "untrusted")],
+)
+def test_merge_is_tested_unless_it_is_untrusted_or_its_newest_pass_needed_the_workspace(
+    in_workspace, is_trusted, untested
+):
+    desk = CannedDesk()
+    desk.put(PULL_TESTS, LIB, PullTests(tuple(replace(RESULT, only_in_workspace=flag) for flag in in_workspace)))
+    assert plan_merge_test(LIB, HEAD, desk.state, is_trusted=is_trusted).untested == untested
+
+
+def test_one_untrusted_dependency_puts_the_test_off_until_its_merge():
+    untrusted = pin(APP, test_plan=MergeTestPlan(untested=UntestedReason.UNTRUSTED))
+    assert must_test_later(pin(test_plan=PLAN), [pin(APP), untrusted], CannedDesk().state)
+
+
+TRIALS = {
+    "none": ([], "test-due"),
+    "by a runner that tries no pins": ([make_test()], None),
+    "earlier, without a trial": ([make_test(entry=EARLIER)], "test-due"),
+    "earlier trial": ([make_test(entry=EARLIER, trial=PinTrial())], None),
+    "failed trial": ([make_test("failed", trial=PinTrial(has_failed=True))], "pins-failed"),
+    "trial with news": ([make_test(trial=PinTrial(needs_review=True))], "pins-changed"),
+}
+
+
+@pytest.mark.parametrize(("tests", "cause"), **list_rows(TRIALS))
+def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_library_is_merged(tests, cause):
+    desk = CannedDesk(pin(APP), pin(test_plan=PLAN))
+    desk.link(LIB, APP)
+    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
+    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, stand_ins=(stand_in,)),)))
+    desk.put(MERGE_TESTS, LIB, tuple(replace(test, has_stand_ins=True) for test in tests))
+    hold = asyncio.run(judge_merge_test(desk.make_candidate(1), desk.send))
+    assert (hold and hold.note.cause) == cause
+
+
+@pytest.mark.parametrize(("head", "stage"), [(HEAD, None), (NEW, PinStage.UNMERGED)])
+def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, stage):
+    unknown_pull = IssueId(APP.repo, 404)
+    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (unknown_pull,))
+    desk = CannedDesk()
+    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, commit="first", stand_ins=(stand_in,)), RESULT)))
+    assert find_pin_stage(LIB, head, desk.state) is stage
+
+
+@pytest.mark.parametrize(
+    ("request_fields", "is_settled"),
+    [({}, True), ({"awaits_pins": True}, False), ({"stage": MergeStage.CHECKS_FAILED}, False), ({"pull": APP}, False)],
+)
+def test_kept_pin_is_settled_only_for_a_request_that_does_not_wait_for_it(request_fields, is_settled):
+    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.RELEASE), ())
+    results = (replace(RESULT, stand_ins=(stand_in,)),)
+    desk = CannedDesk(pin(**request_fields))
+    desk.put(PULL_TESTS, LIB, PullTests(add_result(results, replace(RESULT, kept_pins=(KeptPin(APP.repo, "app"),)))))
+    desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)
+
+    assert (find_pin_stage(LIB, HEAD, desk.state) is None) is is_settled
+    assert list_unmoved_pins(LIB, HEAD, desk.state) == (stand_in.pin,)
+    assert not may_fail_for_old_pins(LIB, desk.state)

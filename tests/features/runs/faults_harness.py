@@ -1,9 +1,0 @@
-"""Reports a runner's check of the base branch to the bot."""
-
-from bot.features.runs import arguments as runs
-from tests.features.runs.run_harness import PROFILE
-
-
-def report_base(harness, failure):
-    """Report the runner's check of the base branch: the name of a failure, or None if it passed."""
-    return harness.ask(runs.BaseReport(PROFILE, "laptop", "gerivdb/WAZAA", failure))
