@@ -3,10 +3,10 @@
 import pytest
 
 from bot.cli.plans.local_neighbours import collect_neighbours
-from bot.features.agents.split.code.quotes import PrivateCodeDetector, find_shared_phrases
 from bot.record.readings import InputFile, ReadingJob
 from bot.runner.folder import Folder
 from bot.runner.reading.attachments import Attachments, load_attachments, save_attachments
+from bot.text.code_quotes import PrivateCodeDetector, find_shared_phrases
 
 
 @pytest.mark.parametrize(("folder", "names"), [("cards", ["notes.md", "spec.md"]), ("Downloads", ["spec.md"])])

@@ -10,9 +10,9 @@ from bot.basics.vocabulary import Language, RepoName, Visibility
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
 from bot.cli.up.agent import parse_agent_choice
 from bot.dashboard.starting.command_rows import list_repository_rows
-from bot.features.oversight.preflight.texts import describe_settings
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
+from bot.preflight.texts import describe_settings
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offers import offer_profile
 from bot.runner.slots import AgentRunner

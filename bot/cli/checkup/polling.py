@@ -19,12 +19,12 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.values import parse_yes_or_no
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, read_variables_with_defaults
-from bot.features.oversight.preflight.rights import find_missing_scopes
 from bot.features.upkeep.polling.worker import POLLING_PROGRESS_KEY
 from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.bot_report import BotReport
+from bot.preflight.rights import find_missing_scopes
 from bot.state.model import State
 
 FINE_GRAINED_PERMISSIONS = (

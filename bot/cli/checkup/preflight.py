@@ -6,7 +6,7 @@ from contextlib import closing
 from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.output.formatting import print_safe_text
-from bot.features.oversight.preflight.texts import (
+from bot.preflight.texts import (
     describe_base_test,
     describe_command_result,
     describe_finding,

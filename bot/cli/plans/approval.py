@@ -20,12 +20,12 @@ from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.service.requesting import preselect_together
 from bot.features.agents.split.comment import WrittenIssue, parse_proposal
 from bot.features.agents.split.earlier_work.proposed import describe_proposed_waits
-from bot.features.oversight.preflight.texts import describe_finding, describe_settings, join_repeated_findings
 from bot.features.plans.drafts.commands import Approve
 from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
+from bot.preflight.texts import describe_finding, describe_settings, join_repeated_findings
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem
 from bot.runner_api.runs import Together

@@ -11,8 +11,8 @@ from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.output.formatting import parse_time_option, show_result
 from bot.cli.output.uses import format_uses
 from bot.cli.terminal import json_option, pass_environment
+from bot.dashboard.graphs.mermaid import draw
 from bot.features.upkeep.plan_finder.uses.report import UseRow, describe_uses
-from bot.lab.sandbox.mermaid import draw
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.message import GraphShown

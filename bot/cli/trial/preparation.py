@@ -15,11 +15,11 @@ from bot.cli.trial.example import LIBRARY, PROGRAM, build_example
 from bot.cli.trial.repository import TrialRepository, check_settings_and_items
 from bot.config.variables import AGENT_VARIABLE, PLANNER_VARIABLE, REVIEWER_VARIABLE
 from bot.crews.settings import EXTRACTIVE
-from bot.features.oversight.preflight.rights import check_token_scopes
-from bot.features.oversight.preflight.texts import describe_finding
 from bot.github.app_auth import UserAuth
 from bot.lab.examples.example import Example, build_profile, install_profile
 from bot.lab.runs.lab import PROFILE
+from bot.preflight.rights import check_token_scopes
+from bot.preflight.texts import describe_finding
 from bot.record.policy import RepositorySelection
 from bot.runner.git.clone import add_credentials
 from bot.runner.git.program import Git

@@ -6,8 +6,8 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.dashboard.page import Forbidden, NotFound, Request, Viewer
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.features.oversight.preflight.texts import CommandsRefused
 from bot.features.oversight.preflight.tools.service import CommandEditor, PreflightService
+from bot.preflight.texts import CommandsRefused
 from bot.runner_api.preflight import CommandChange, CommandLines, CommandSearch, SearchRequest
 
 _VERSION_PREFIX = "commands-version:"

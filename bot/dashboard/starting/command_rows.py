@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from bot.basics.vocabulary import Language
 from bot.dashboard.starting.command_forms import format_form_key, list_edited_commands
-from bot.features.oversight.preflight.texts import (
+from bot.preflight.texts import (
     describe_base_test,
     describe_command_outcome,
     describe_search,

@@ -12,15 +12,15 @@ from bot.dashboard.starting.command_forms import handle_command_buttons, list_vi
 from bot.dashboard.starting.command_rows import RepositoryRow, list_repository_rows
 from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
-from bot.features.oversight.preflight.texts import (
+from bot.features.oversight.review.data import NamedItem
+from bot.preflight.texts import (
     describe_base_test,
     describe_command_offer,
     describe_finding,
     describe_search,
     describe_settings,
 )
-from bot.features.oversight.preflight.tools.time_limit import QUICK_CHECK_SECONDS
-from bot.features.oversight.review.data import NamedItem
+from bot.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.runner_api.preflight import CommandOffer, PreflightRequest, Problem
 from bot.system.tasks import wait_for
 

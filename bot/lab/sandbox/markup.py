@@ -15,7 +15,7 @@ from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 from markupsafe import Markup, escape
 
-from bot.lab.sandbox.mermaid import draw
+from bot.dashboard.graphs.mermaid import draw
 
 Resolve = Callable[[str | None, str | None, int], str | None]
 """(owner, repository, number), the first two None where not written → a page or None."""

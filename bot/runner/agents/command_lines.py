@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from bot.config.values import quote_for_error
-from bot.features.oversight.preflight.texts import CommandsRefused
+from bot.preflight.texts import CommandsRefused
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.preflight import CommandLines
 from bot.system.terminal import shell_join, shell_quote, shell_split

@@ -3,7 +3,7 @@
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.features.oversight.preflight.rights import check_token_scopes
+from bot.preflight.rights import check_token_scopes
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner.git.workflows import needs_workflow_right

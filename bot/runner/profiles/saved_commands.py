@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from bot.features.oversight.preflight.texts import CommandsRefused
+from bot.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets

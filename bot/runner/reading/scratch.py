@@ -9,13 +9,13 @@ from pathlib import Path
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.config.plain_text import decode_leniently
-from bot.features.agents.split.code.quotes import find_shared_phrases
 from bot.record.readings import INPUT_FOLDER, FoundQuotes, InputFile, ReadingCheckout, ReadingJob
 from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.parts import RunnerParts
 from bot.system.files import allow_long_path, remove_file, remove_tree
 from bot.system.private_files import make_private_folder
+from bot.text.code_quotes import find_shared_phrases
 from bot.text.credential_files import is_likely_credential_path
 
 _WITHOUT_USER_SETTINGS = {"GIT_CONFIG_GLOBAL": NULL_DEVICE, "GIT_CONFIG_NOSYSTEM": "1"}

@@ -17,7 +17,7 @@ from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.config.installation import is_in_agent_run
 from bot.features.oversight.preflight.operations import SEARCH
-from bot.features.oversight.preflight.texts import list_accepting_words
+from bot.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps

@@ -1,6 +1,6 @@
 """Formats the test of a default branch for the terminal."""
 
-from bot.features.oversight.preflight.texts import describe_base_test, describe_command_result
+from bot.preflight.texts import describe_base_test, describe_command_result
 from bot.runner_api.preflight import BaseTest, CommandOutcome
 from bot.system.terminal import substitute_program_name
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.features.oversight.preflight.texts import describe_command_result
+from bot.preflight.texts import describe_command_result
 from bot.record.readings import ANSWER_FILE
 from bot.runner.jobs.command_finder.answer import MAX_COMMANDS, MAX_NOTE_CHARS
 from bot.runner.prompts.task import format_block_quote

@@ -12,11 +12,11 @@ from tempfile import TemporaryDirectory
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
 from bot.config.variables import get_data_dir
-from bot.features.oversight.preflight.rights import check_token_scopes
-from bot.features.oversight.preflight.tools.time_limit import run_quick_check
 from bot.github import reader
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
+from bot.preflight.rights import check_token_scopes
+from bot.preflight.time_limit import run_quick_check
 from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
-from bot.features.oversight.preflight.texts import (
+from bot.preflight.texts import (
     describe_base_test,
     describe_command_offer,
     describe_command_outcome,

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Language, Visibility
-from bot.features.oversight.preflight.texts import describe_finding
 from bot.features.pulls.merging.branch_rules import BranchProtection
 from bot.github.objects import parse_shape
 from bot.lab.sandbox.journal import Requested
+from bot.preflight.texts import describe_finding
 from bot.runner_api import runs
 from bot.runner_api.preflight import PreflightFinding, Problem
 from tests.dashboard.visitor import Visitor

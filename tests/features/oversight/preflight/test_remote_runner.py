@@ -13,8 +13,8 @@ from bot.basics.vocabulary import Duration, Language
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.features.oversight.preflight.reported import select_rows
-from bot.features.oversight.preflight.texts import describe_finding
 from bot.messaging.jsonrpc import Nothing
+from bot.preflight.texts import describe_finding
 from bot.record.plain import to_plain
 from bot.runner.connection import BotConnection
 from bot.runner.jobs.kinds import base_test

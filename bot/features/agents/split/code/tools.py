@@ -11,12 +11,6 @@ from bot.crews.brief import Brief
 from bot.crews.proposal import FileQuestion, LookupKind
 from bot.features.agents.split.code import views
 from bot.features.agents.split.code.files import CodeFetcher, RepositoryFiles
-from bot.features.agents.split.code.quotes import (
-    PrivateCodeDetector,
-    drop_code_blocks,
-    find_code_blocks,
-    find_code_fragments,
-)
 from bot.features.agents.split.code.readings import FileLookupRecord
 from bot.features.agents.split.names import list_destination_repos, resolve_repository_field, resolve_repository_name
 from bot.github.writes.marker import hash_text
@@ -24,6 +18,12 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import FoundQuotes
 from bot.state.visibility import may_show_code
+from bot.text.code_quotes import (
+    PrivateCodeDetector,
+    drop_code_blocks,
+    find_code_blocks,
+    find_code_fragments,
+)
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import truncate_line

@@ -1,7 +1,7 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.basics.vocabulary import Language
-from bot.features.oversight.preflight.texts import classify_base_test, describe_finding, join_repeated_findings
+from bot.preflight.texts import classify_base_test, describe_finding, join_repeated_findings
 from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
 from bot.text.templates import Markdown, MessageTemplates
 

@@ -11,9 +11,9 @@ from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.oversight.preflight.reported import limit_size
-from bot.features.oversight.preflight.texts import describe_base_test
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
+from bot.preflight.texts import describe_base_test
 from bot.runner_api.preflight import BaseTest
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, BaseState, BaseTestResult
 from bot.state.feature_tables.standing_back import is_standing_back

@@ -12,10 +12,10 @@ from bot.features.oversight.preflight.reported import select_rows
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
 from bot.features.oversight.preflight.tools.posting import OneResultJob
 from bot.features.oversight.preflight.tools.repositories import resolve_repository
-from bot.features.oversight.preflight.tools.time_limit import QUICK_CHECK_SECONDS
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.orchestrator.jobs.rights import find_job_obstacle
+from bot.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.runner_api.jobs import MACHINE_PROFILE
 from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
 from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineOrder, MachineReport

@@ -8,12 +8,12 @@ from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import RepoId
 from bot.features.agents.runs.service.agent_callers import validate_profile_name
-from bot.features.oversight.preflight.texts import describe_search
 from bot.features.oversight.preflight.tools.posting import OneResultJob
 from bot.features.oversight.preflight.tools.repositories import resolve_repository
 from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, Readiness, Taker
 from bot.orchestrator.jobs.posted import JobFailure
+from bot.preflight.texts import describe_search
 from bot.record.draft import CrewFault
 from bot.runner_api.preflight import CommandSearch, SearchRequest
 from bot.runner_api.preflight_jobs import COMMAND_SEARCH_KIND, SearchOrder, SearchResult, name_search

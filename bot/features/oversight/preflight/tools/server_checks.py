@@ -8,12 +8,12 @@ from bot.api.caller import Caller
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.split.by_agent.planning_job import build_planning_job
 from bot.features.agents.split.planner_choice import choose_planning_profile
-from bot.features.oversight.preflight.rights import check_app_permissions
 from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.features.oversight.preflight.tools.service import PreflightService
-from bot.features.oversight.preflight.tools.time_limit import run_quick_check
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
+from bot.preflight.rights import check_app_permissions
+from bot.preflight.time_limit import run_quick_check
 from bot.runner_api.preflight import PreflightFinding
 from bot.state.imports import is_token_installation
 

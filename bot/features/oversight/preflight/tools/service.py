@@ -13,7 +13,6 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.oversight.preflight.branch_rules import check_branch_rules
-from bot.features.oversight.preflight.rights import check_app_permissions, check_token_scopes
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
 from bot.features.oversight.preflight.tools.machine_checks import MachineChecks
 from bot.features.oversight.preflight.tools.manual_steps import check_steps_between
@@ -25,12 +24,13 @@ from bot.features.oversight.preflight.tools.repositories import (
     resolve_repository,
 )
 from bot.features.oversight.preflight.tools.searches import CommandSearches
-from bot.features.oversight.preflight.tools.time_limit import run_quick_check
 from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
+from bot.preflight.rights import check_app_permissions, check_token_scopes
+from bot.preflight.time_limit import run_quick_check
 from bot.runner_api import runs
 from bot.runner_api.preflight import (
     BaseTest,

@@ -4,7 +4,7 @@ import textwrap
 from dataclasses import dataclass
 from unicodedata import east_asian_width
 
-from bot.lab.sandbox.mermaid.grammar import Direction
+from bot.dashboard.graphs.mermaid.grammar import Direction
 
 Point = tuple[float, float]
 

@@ -10,10 +10,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.dashboard.graphs.mermaid import draw
+from bot.dashboard.graphs.mermaid.grammar import MOST_NODES, Edge, parse
+from bot.dashboard.graphs.mermaid.layers import layered
 from bot.lab.sandbox.markup import render
-from bot.lab.sandbox.mermaid import draw
-from bot.lab.sandbox.mermaid.grammar import MOST_NODES, Edge, parse
-from bot.lab.sandbox.mermaid.layers import layered
 
 pytestmark = pytest.mark.slow
 

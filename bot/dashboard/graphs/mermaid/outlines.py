@@ -2,8 +2,8 @@
 
 from markupsafe import escape
 
-from bot.lab.sandbox.mermaid.canvas import LINE, Point, lines, width
-from bot.lab.sandbox.mermaid.grammar import Node, Style
+from bot.dashboard.graphs.mermaid.canvas import LINE, Point, lines, width
+from bot.dashboard.graphs.mermaid.grammar import Node, Style
 
 _DARK, _LIGHT = "#1f2328", "#ffffff"
 

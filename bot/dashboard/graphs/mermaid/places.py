@@ -6,7 +6,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.lab.sandbox.mermaid.layers import Layers
+from bot.dashboard.graphs.mermaid.layers import Layers
 
 APART = 22.0
 """The least space between two neighbours in a row."""

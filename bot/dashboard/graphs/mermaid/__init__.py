@@ -9,12 +9,12 @@ from functools import lru_cache
 
 from markupsafe import escape
 
-from bot.lab.sandbox.mermaid.canvas import Canvas
-from bot.lab.sandbox.mermaid.grammar import Graph, NotUnderstood, parse
-from bot.lab.sandbox.mermaid.layers import TooBig, layered
-from bot.lab.sandbox.mermaid.outlines import extent, outline
-from bot.lab.sandbox.mermaid.places import Place, placed
-from bot.lab.sandbox.mermaid.strokes import gaps, strokes
+from bot.dashboard.graphs.mermaid.canvas import Canvas
+from bot.dashboard.graphs.mermaid.grammar import Graph, NotUnderstood, parse
+from bot.dashboard.graphs.mermaid.layers import TooBig, layered
+from bot.dashboard.graphs.mermaid.outlines import extent, outline
+from bot.dashboard.graphs.mermaid.places import Place, placed
+from bot.dashboard.graphs.mermaid.strokes import gaps, strokes
 
 MARGIN = 12.0
 

@@ -5,10 +5,10 @@ from itertools import pairwise
 
 from markupsafe import escape
 
-from bot.lab.sandbox.mermaid.canvas import LINE, Canvas, Point, width
-from bot.lab.sandbox.mermaid.grammar import Edge, Graph
-from bot.lab.sandbox.mermaid.layers import Layers
-from bot.lab.sandbox.mermaid.places import Place
+from bot.dashboard.graphs.mermaid.canvas import LINE, Canvas, Point, width
+from bot.dashboard.graphs.mermaid.grammar import Edge, Graph
+from bot.dashboard.graphs.mermaid.layers import Layers
+from bot.dashboard.graphs.mermaid.places import Place
 
 GAP, TIP = 46.0, 7.0
 BESIDE, MOST_ASIDE = 18.0, 30.0
