@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.cli.index import COMMANDS_BY_NAME
+
 ROOT = Path(__file__).parents[1]
 
 LINT = Path(sys.executable).with_name("lint-imports")
@@ -50,7 +52,7 @@ BREACHES = {
         "bot/features/agents/sessions/rules.py", "import bot.features.agents.sessions.yjs.service", "tools"
     ),
     "the core knows a feature by name": Breach(
-        "bot/api/favourite.py", "import bot.features.upkeep.mute.feature", "listed"
+        "bot/api/favourite.py", "import bot.features.upkeep.mute.feature", "layers"
     ),
     "one feature knows another": Breach(
         "bot/features/upkeep/undo/nosy.py", "import bot.features.upkeep.mute.feature", "upkeep"
@@ -62,7 +64,14 @@ BREACHES = {
     "the server's routes import the real client": Breach("bot/api/shortcut.py", "import bot.github.client", "shells"),
     "the orchestrator opens the ledger": Breach("bot/orchestrator/shortcut.py", "import bot.log.ledger", "shells"),
     "the auditor asks the state": Breach("bot/lab/audit/auditor.py", "import bot.state", "auditor"),
-    "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "runner"),
+    "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "client"),
+    "the runner imports a feature": Breach(
+        "bot/runner/peek.py", "import bot.features.agents.runs.operations", "runner"
+    ),
+    "the runner imports a feature by a detour": Breach(
+        "bot/runner/peek.py", "import bot.dashboard.detour", "runner", also="bot/dashboard/detour.py"
+    ),
+    "an everyday command imports the lab": Breach("bot/cli/plans/graph.py", "import bot.lab.sandbox.world", "lab"),
     "the auditor asks by a detour": Breach(
         "bot/lab/audit/auditor.py", "import bot.cli.detour", "auditor", also="bot/cli/detour.py"
     ),
@@ -77,6 +86,7 @@ BREACHES = {
 BODY_OF_THE_SECOND = {
     "a clock through another package": "import asyncio",
     "a cycle": "import bot.text.ring",
+    "the runner imports a feature by a detour": "import bot.features.upkeep.mute.feature",
     "the auditor asks by a detour": "import bot.orchestrator",
 }
 
@@ -124,3 +134,16 @@ def test_import_linter_detects_planted_contract_violation(copy: Path, name: str)
 
     assert result.returncode == 1, result.stdout
     assert "0 kept, 1 broken" in result.stdout, "the contract could not be checked at all"
+
+
+@pytest.mark.slow
+def test_commands_other_than_demo_sandbox_and_simulate_load_nothing_of_the_lab() -> None:
+    """``doctor`` and ``orchestrate`` import the trial and the simulated GitHub only when these are needed."""
+    lab_commands = ("demo", "sandbox", "simulate")
+    modules = {entry.import_path for name, entry in COMMANDS_BY_NAME.items() if name not in lab_commands}
+    program = f"import sys, bot.cli.main, {', '.join(sorted(modules))}; print(*sys.modules)"
+
+    loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
+
+    assert "bot.cli.plans.graph" in loaded
+    assert [name for name in loaded if name.startswith("bot.lab")] == []

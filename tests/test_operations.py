@@ -11,6 +11,8 @@ from bot.api.arguments import Arguments, CommandLineOption
 from bot.api.operation import CallerRight, Tool
 from bot.app.operations import OPERATIONS
 from bot.cli.operations import build_click_parameters
+from bot.features.agents.runs.service.bindings import bind_runner_operations
+from tests.features.agents.claims.harness import AgentHarness
 
 HANDLERS = ("bot.api.handlers", "bot.api.calls", "bot.features.feature_list", "bot.state.model")
 
@@ -28,6 +30,14 @@ def test_importing_operations_table_loads_no_handler_module() -> None:
 def test_agents_may_call_only_operations_that_are_tools() -> None:
     for operation in OPERATIONS.values():
         assert (operation.right is CallerRight.AGENT) == isinstance(operation, Tool), operation.name
+
+
+def test_each_operation_has_either_its_own_handler_or_one_binding() -> None:
+    harness = AgentHarness()
+
+    bound = [operation.name for operation, _ in bind_runner_operations(harness._services.runs, harness.claims)]
+
+    assert sorted(bound) == sorted(name for name, operation in OPERATIONS.items() if operation.handler is None)
 
 
 class Sample(Arguments, frozen=True):

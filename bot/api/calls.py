@@ -55,7 +55,7 @@ class OperationRunner:
                 await wait_for(self.renew(caller.list_own_claims()), OPTIONAL_CATCH_UP_SECONDS)
         elif operation.right is CallerRight.AGENT:
             await self.renew(caller.list_own_claims())
-        return await operation.handler(self.parts)(caller, params)
+        return await self.parts.load_handler(operation)(caller, params)
 
     async def _run_with_issue_token(
         self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
@@ -73,7 +73,7 @@ class OperationRunner:
         if grant.only not in caller.list_own_claims():
             raise UserMistake(CLAIM_ENDED_TEXT)
         masked = mask_incoming(params, self.fingerprints(grant.only))
-        return await operation.handler(self.parts)(caller, masked)
+        return await self.parts.load_handler(operation)(caller, masked)
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,14 +43,23 @@ class OperationEffect(Enum):
     IRREVERSIBLE = auto()
 
 
+HandlerBinding = tuple["Operation[Any, Any]", Handler[Any, Any]]
+"""An operation that is defined without a handler, and its handler."""
+
+
 class HandlerParts:
     """The objects of the running bot that handlers use, looked up by their class."""
 
-    def __init__(self, parts: Iterable[object]) -> None:
+    def __init__(self, parts: Iterable[object], bindings: Iterable[HandlerBinding] = ()) -> None:
         self._parts = {type(part): part for part in parts}
+        self._bound_handlers = dict(bindings)
 
     def __getitem__(self, kind: type[Part]) -> Part:
         return cast("Part", self._parts[kind])
+
+    def load_handler(self, operation: "Operation[Params, Result]") -> Handler[Params, Result]:
+        """Return the function that does the work of ``operation``."""
+        return operation.handler(self) if operation.handler else self._bound_handlers[operation]
 
 
 class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
@@ -59,8 +68,8 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     name: str
     params: type[Params]
     result: type[Result]
-    handler: Callable[[HandlerParts], Handler[Params, Result]]
-    """Imports and returns the function that does the work."""
+    handler: Callable[[HandlerParts], Handler[Params, Result]] | None = None
+    """Imports and returns the function that does the work. Without it, the bot needs a ``HandlerBinding``."""
     effect: OperationEffect = OperationEffect.CHANGES
     right: CallerRight = CallerRight.TERMINAL
     local: bool = False
@@ -91,6 +100,11 @@ class Tool(Operation[Params, Result], frozen=True):
     def tool_name(self) -> str:
         """The tool's name in MCP: ``claim`` for ``work.claim``, and ``session_join`` for ``session.join``."""
         return self.name.removeprefix("work.").replace(".", "_")
+
+
+def bind_handler(operation: Operation[Params, Result], handler: Handler[Params, Result]) -> HandlerBinding:
+    """Pair ``operation`` with ``handler``, so that the type checker compares their arguments and results."""
+    return operation, handler
 
 
 def select_issue_token_tools(tools: Mapping[str, Tool[Any, Any]]) -> dict[str, Tool[Any, Any]]:

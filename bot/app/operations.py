@@ -1,8 +1,9 @@
-"""The table of all operations: those of the core, and those in each ``operations.py`` below ``bot/features``."""
+"""The table of all operations: those of the core, of runners, and of each ``operations.py`` below ``bot/features``."""
 
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
+from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from bot.api import arguments as types
@@ -11,6 +12,7 @@ from bot.api.operation import CallerRight, Handler, HandlerParts, Operation, Ope
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jobs.worker import REPORT_REPLY_TYPE, JobClaimResponse, ReportWithQueue
 from bot.messaging.jsonrpc import Nothing
+from bot.runner_api import operations as runner_operations
 
 if TYPE_CHECKING:
     from bot.api.handlers import MessagingHandlers, OperatorHandlers
@@ -97,6 +99,10 @@ MESSAGING_OPERATIONS: tuple[Operation[Any, Any], ...] = (
 """The operations on tokens, jobs and queues. Even a replica of a PBFT group answers these."""
 
 
+def _list_operations(module: ModuleType) -> list[Operation[Any, Any]]:
+    return [value for value in vars(module).values() if isinstance(value, Operation)]
+
+
 def _discover_feature_operations() -> Iterator[Operation[Any, Any]]:
     """Yield the operations that are defined in each ``operations.py`` below ``bot/features``.
 
@@ -106,11 +112,17 @@ def _discover_feature_operations() -> Iterator[Operation[Any, Any]]:
     root = Path(__file__).parents[1]
     for file in sorted((root / "features").rglob("operations.py")):
         module = import_module(".".join(("bot", *file.relative_to(root).with_suffix("").parts)))
-        yield from (value for value in vars(module).values() if isinstance(value, Operation))
+        yield from _list_operations(module)
 
 
 OPERATIONS = {
     operation.name: operation
-    for operation in (*_discover_feature_operations(), STATUS, *MESSAGING_OPERATIONS, *OPERATOR_OPERATIONS.values())
+    for operation in (
+        *_list_operations(runner_operations),
+        *_discover_feature_operations(),
+        STATUS,
+        *MESSAGING_OPERATIONS,
+        *OPERATOR_OPERATIONS.values(),
+    )
 }
 TOOLS = {operation.tool_name: operation for operation in OPERATIONS.values() if isinstance(operation, Tool)}

@@ -38,6 +38,7 @@ from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.settings import EXTRACTIVE
 from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
+from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.sessions.route import SessionEndpoint
 from bot.features.agents.sessions.tools.service import SessionTools
@@ -350,8 +351,9 @@ class Bot:
             MessagingHandlers(messaging),
             OperatorHandlers(self.replica, self._ports, self.settings.item_link_base_url, self._build_status_report),
         ]
+        handler_parts = HandlerParts(parts, bind_runner_operations(self.runs, self.claims))
         self.operations = OperationRunner(
-            HandlerParts(parts), access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
+            handler_parts, access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
 
     def _connect_clock(self) -> None:

@@ -8,13 +8,13 @@ from dataclasses import replace
 from msgspec import structs
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.runs.operations import NEXT
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import MAX_BACKOFF_SECONDS
 from bot.runner.jobs.offers import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner_api import runs
+from bot.runner_api.operations import NEXT
 
 
 def add_fallbacks(request: runs.Next, profiles: Iterable[AgentLaunchProfile]) -> runs.Next:

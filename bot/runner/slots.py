@@ -12,7 +12,6 @@ from contextlib import nullcontext, suppress
 from msgspec.structs import replace
 
 from bot.basics.errors import Outage
-from bot.features.agents.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -30,6 +29,7 @@ from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
 from bot.runner_api.jobs import OfferedProfile, TakeJob, WaitingJob
+from bot.runner_api.operations import LIST, NEXT
 from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10

@@ -1,7 +1,4 @@
-"""Defines the arguments and results of the operations that drop an issue.
-
-Runners import this module, so it must not import the state.
-"""
+"""Defines the arguments and results of the operations that drop an issue."""
 
 from typing import Literal
 

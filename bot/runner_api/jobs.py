@@ -1,6 +1,6 @@
 """Defines the two calls with which a runner takes a job and reports on it.
 
-Runners import this module, so it must not import the state. Each kind of job has its own types of order and result.
+Each kind of job has its own types of order and result.
 """
 
 from typing import Annotated

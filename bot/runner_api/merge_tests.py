@@ -1,7 +1,4 @@
-"""Defines what runners and the bot tell each other about the tests right before a merge.
-
-Runners import this module, so it must not import the state.
-"""
+"""Defines what runners and the bot tell each other about the tests right before a merge."""
 
 from typing import Annotated, Literal
 

@@ -1,7 +1,4 @@
-"""Defines what runners and the bot tell each other about test results, private dependencies and pins.
-
-Runners import this module, so it must not import the state.
-"""
+"""Defines what runners and the bot tell each other about test results, private dependencies and pins."""
 
 from typing import Annotated, Literal
 

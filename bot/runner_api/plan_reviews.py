@@ -1,4 +1,4 @@
-"""Defines the order of a plan's review. Runners import this module, so it must not import the state."""
+"""Defines the order of a plan's review."""
 
 from msgspec import Struct
 

@@ -1,4 +1,4 @@
-"""Defines the calls that book the review of an attempt. Runners import this module, so it must not import the state."""
+"""Defines the calls that book the review of an attempt."""
 
 from msgspec import Struct
 

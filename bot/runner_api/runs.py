@@ -1,7 +1,4 @@
-"""Defines the arguments and results of the operations for runners.
-
-Runners import this module, so it must not import the state.
-"""
+"""Defines the arguments and results of the operations for runners."""
 
 from typing import Annotated, Literal
 

@@ -1,4 +1,4 @@
-"""Defines the job that renews the verdicts in a description. Runners import this module."""
+"""Defines the job that renews the verdicts in a description."""
 
 from bot.findings.of_commits import JudgedCommit
 from bot.runner_api.pull_job import PullJob

@@ -26,7 +26,7 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
     async with await asyncio.start_server(attend, "127.0.0.1", 0) as server:
         address = BotAddress(f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}", "token")
         effect = OperationEffect.READS if repeatable else OperationEffect.CHANGES
-        seven = Operation("seven", Nothing, int, lambda _: pytest.fail("a client runs no handler"), effect)
+        seven = Operation("seven", Nothing, int, effect=effect)
         return await LocalRpcClient(address).call(seven, Nothing())
 
 

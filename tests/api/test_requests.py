@@ -29,7 +29,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from tests.webhooks.serving import serve_app
 
-ECHO = Operation("echo", list[str], str, lambda _: pytest.fail("Echo.run answers"), OperationEffect.READS)
+ECHO = Operation("echo", list[str], str, effect=OperationEffect.READS)
 LONG_TIMEOUTS = {"ecos-deadline": str(MAX_DEADLINE_MS)}
 
 

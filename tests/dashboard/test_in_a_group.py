@@ -7,9 +7,10 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.features.agents.runs.operations import BEAT, ENROLL, NEXT, REQUEST
+from bot.features.agents.runs.operations import REQUEST
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner_api import runs
+from bot.runner_api.operations import BEAT, ENROLL, NEXT
 from tests.cli.living import open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
 

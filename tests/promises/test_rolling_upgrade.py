@@ -9,11 +9,11 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.cli.client import remote
-from bot.features.agents.runs.operations import TAKE_JOB
 from bot.features.agents.runs.released.arguments import ListChores
 from bot.features.agents.runs.released.operations import CHORES
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.runner_api.jobs import TakeJob
+from bot.runner_api.operations import TAKE_JOB
 from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import find_free_address

@@ -14,7 +14,7 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, Relation, Visibility
 from bot.features.agents.claims.inbounds import WorkCalled
 from bot.features.agents.runs.facts import StartCalled
-from bot.features.agents.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
+from bot.features.agents.runs.operations import PREVIEW
 from bot.features.agents.sessions.tools import arguments as session_tools
 from bot.features.agents.teams.model import AssignTasks, ProfileChange
 from bot.features.plans.links.handlers import LinkCalled
@@ -28,6 +28,7 @@ from bot.record.plain import to_plain
 from bot.record.policy import Agent
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
+from bot.runner_api.operations import BEAT, END, LIST, NEXT, SET
 from tests.features.agents.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings

@@ -14,7 +14,6 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
-from bot.features.agents.runs.operations import ENROLL, NEXT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -30,6 +29,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.jobs import OfferedProfile, TakeJob
+from bot.runner_api.operations import ENROLL, NEXT
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}

@@ -9,13 +9,13 @@ import pytest
 from msgspec.structs import replace
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.runner.blame import agent as blame
 from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST, SET
 from tests.runner.attempts_harness import run_runner_cli
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

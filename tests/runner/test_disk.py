@@ -10,10 +10,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.features.agents.runs.operations import SET, TOGETHER
+from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import PROFILE, shop
 from bot.runner import slots
 from bot.runner_api import runs
+from bot.runner_api.operations import SET
 from bot.system.disk import BYTES_PER_MB
 from bot.system.tasks import cancel_and_wait
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, write_files

@@ -6,9 +6,9 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.cli.agents import run
-from bot.features.agents.runs.operations import SET
 from bot.lab.runs.lab import PROFILE
 from bot.runner_api import runs
+from bot.runner_api.operations import SET
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

@@ -9,7 +9,6 @@ from msgspec import structs
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.limits import list_running_bookings
-from bot.features.agents.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -18,6 +17,7 @@ from bot.runner.attempt import claim
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
+from bot.runner_api.operations import BEAT, LIST, SET
 from bot.system.tasks import cancel_and_wait
 from tests.runner.machine import RunnerMachine
 

@@ -11,7 +11,6 @@ import pytest
 from msgspec.structs import replace
 
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.operations import LIST, REPORT_JOB, SET, TAKE_JOB
 from bot.features.agents.runs.released.arguments import ReportReading, TakeReading
 from bot.features.agents.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.features.agents.tools.operations import ADD_AGENT
@@ -25,6 +24,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
+from bot.runner_api.operations import LIST, REPORT_JOB, SET, TAKE_JOB
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap

@@ -7,7 +7,6 @@ from dataclasses import replace
 import pytest
 from msgspec import structs
 
-from bot.features.agents.runs.operations import NEXT
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.base_watch import BaseBranchWatcher
@@ -15,6 +14,7 @@ from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner_api import runs
+from bot.runner_api.operations import NEXT
 from bot.system import file_changes
 from bot.toolchains.project_command import place_in_root
 

@@ -8,7 +8,6 @@ from msgspec import structs
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName, Visibility
-from bot.features.agents.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.launch import LaunchJob
@@ -17,6 +16,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
 from bot.runner_api import runs
+from bot.runner_api.operations import SIBLINGS
 from tests.choice import mark_long_except
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

@@ -9,7 +9,7 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.cli.plans.workflow_approval import approve_workflows_or_draft
 from bot.config.installation import IN_AGENT_RUN_VARIABLE
-from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST, LIST_WORKFLOWS
+from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST_WORKFLOWS
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import TOKEN, shop
@@ -18,6 +18,7 @@ from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
+from bot.runner_api.operations import LIST
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS, digest_exact_diff
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace

@@ -28,7 +28,7 @@ from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.features.agents.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
+from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
@@ -40,6 +40,7 @@ from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.operations import ENROLL, LIST
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 from bot.toolchains.project_command import ProjectCommand

@@ -28,12 +28,12 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
-from bot.features.agents.runs.operations import LIST, SET
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST, SET
 
 NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _HELP_BY_LIMIT = {

@@ -33,6 +33,7 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.features.agents.tools import operations as claims
 from bot.runner_api.agent_tools import ContextReport, Ready, ReadyList
+from bot.runner_api.operations import ASK, CONTEXT
 
 ToolResult = Mapping[str, Any]
 Renderer = Callable[[Any], Iterator[str]]
@@ -307,7 +308,7 @@ def _format_event(event: ToolResult) -> str:
 
 RENDERER_BY_TOOL: dict[Operation[Any, Any], Renderer] = {
     claims.READY: _render_ready,
-    claims.CONTEXT: _render_context,
+    CONTEXT: _render_context,
     claims.INBOX: _render_inbox,
     **dict.fromkeys(
         (
@@ -318,7 +319,7 @@ RENDERER_BY_TOOL: dict[Operation[Any, Any], Renderer] = {
             claims.RELEASE,
             claims.DONE,
             claims.BLOCK,
-            claims.ASK,
+            ASK,
         ),
         _render_message_result,
     ),

@@ -9,8 +9,8 @@ from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.client import remote
 from bot.config.values import parse_yes_or_no
 from bot.config.variables import KEEP_AWAKE_VARIABLE, read_variables_with_defaults
-from bot.features.agents.runs.operations import LIST
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST
 from bot.system.tasks import cancel_and_wait
 from bot.system.wake_lock import WakeLock
 

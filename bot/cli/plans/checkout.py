@@ -15,7 +15,6 @@ from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import align_columns, print_safe_text, show_result, strip_punctuation
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
-from bot.features.pulls.merging.arguments import ListPlanPulls
 from bot.features.pulls.merging.operations import PULLS_OPERATION
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.program import check_git_version
@@ -23,6 +22,7 @@ from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_fol
 from bot.runner.plan_checkout.job import PlanCheckout
 from bot.runner.plan_checkout.profiles import PLAIN_PROFILE_NAME
 from bot.runner.plan_checkout.set_up import CloneSetUp, plan_shared_link_files
+from bot.runner_api.plan_pulls import ListPlanPulls
 from bot.system.terminal import format_set_variables, has_terminal, is_closed_pipe, shell_quote
 
 

@@ -25,7 +25,6 @@ from bot.cli.plans.merge_summary import describe_shared_lines, describe_summary,
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
-from bot.features.agents.runs.operations import LIST
 from bot.features.pulls.merging.arguments import (
     MAX_DETAILED_PULLS,
     MERGING_OFF_MESSAGE,
@@ -40,6 +39,7 @@ from bot.features.pulls.merging.arguments import (
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 from bot.text.equal_diffs import group_repeated

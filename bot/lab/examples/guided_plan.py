@@ -8,7 +8,6 @@ from math import inf
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, RepoId
 from bot.config.folder import get_operator_token_path
-from bot.features.agents.runs.operations import ENROLL, SET
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.lab.examples.example import (
     TEST_ARGUMENTS,
@@ -24,6 +23,7 @@ from bot.lab.runs.lab import PROFILE, Lab
 from bot.lab.runs.together import GLANCE_SECONDS, SKIPPED_MILLISECONDS
 from bot.record.draft import DraftPurpose
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL, SET
 from bot.state.feature_tables.merges import list_pulls_awaiting_merge
 
 VISITOR = "gerivdb"

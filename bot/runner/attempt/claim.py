@@ -9,7 +9,6 @@ from dataclasses import replace
 from msgspec import structs
 
 from bot.basics.errors import Outage
-from bot.features.agents.runs.operations import BEAT, END
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.cost_estimate import estimate_cost
@@ -19,6 +18,7 @@ from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult, PlannedPush
 from bot.runner_api import runs
+from bot.runner_api.operations import BEAT, END
 from bot.system.tasks import wait_for
 
 HEARTBEAT_INTERVAL_SECONDS = 2.0

@@ -13,7 +13,6 @@ from typing import Any
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import IssueRef
-from bot.features.agents.tools.operations import CONTEXT
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
@@ -34,6 +33,7 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context, ContextReport
+from bot.runner_api.operations import CONTEXT
 from bot.system.tasks import cancel_and_wait
 
 COST_REPORT_GRACE_SECONDS = 20

@@ -5,13 +5,13 @@ from contextlib import suppress
 
 from bot.api.arguments import MAX_TEXT_LENGTHS
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.tools.operations import ASK
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import QUESTION_PREFIX
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner_api.agent_tools import Ask
+from bot.runner_api.operations import ASK
 from bot.runner_api.runs import RunnerJob
 from bot.text.agent_reports import find_no_change_report, says_no_change_is_needed
 

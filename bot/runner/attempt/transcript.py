@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.runs.operations import APPEND_TRANSCRIPT
 from bot.runner.agents.log import LogReader, add_to_log, read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs
+from bot.runner_api.operations import APPEND_TRANSCRIPT
 from bot.system.tasks import wait_for
 
 SEND_INTERVAL_SECONDS = 1.0

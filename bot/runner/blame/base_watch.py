@@ -9,7 +9,6 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -19,6 +18,7 @@ from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.wording import explain_failed_run
 from bot.runner_api import runs
+from bot.runner_api.operations import BASE
 
 MIN_FETCH_INTERVAL_SECONDS = 5
 """The shortest time between two fetches that look for a new commit on a base branch."""

@@ -4,12 +4,12 @@ import asyncio
 from contextlib import closing, suppress
 
 from bot.basics.errors import Outage
-from bot.features.agents.runs.operations import LIST
 from bot.runner.disk.idle_clones import KEPT_CLONES, remove_clone_if_idle
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.kept_builds import remove_unused_builds
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST
 
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
 _KEEP_BUILD_SECONDS = 7 * 24 * 3_600

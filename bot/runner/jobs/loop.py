@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING, Any, Protocol
 from msgspec.structs import replace
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.runs.operations import TAKE_JOB
 from bot.runner.connection import BotConnection
 from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.jobs import kinds
 from bot.runner.jobs.session import JobSession
 from bot.runner_api.jobs import LeasedJob, OfferedProfile, TakeJob, TakeResult, WaitingJob
+from bot.runner_api.operations import TAKE_JOB
 from bot.system.tasks import cancel_and_wait
 
 if TYPE_CHECKING:

@@ -6,11 +6,11 @@ from contextlib import asynccontextmanager, closing, suppress
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.runs.operations import REPORT_JOB
 from bot.record.plain import from_plain, to_plain
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, BotConnection
 from bot.runner.jobs.leftovers import clean_up_job
 from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
+from bot.runner_api.operations import REPORT_JOB
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
 from bot.system.tasks import cancel_and_wait, wait_for
 

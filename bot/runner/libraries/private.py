@@ -5,7 +5,6 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import PRIVATE_DEPENDENCIES
 from bot.runner.git.program import format_settings
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import SERVED_SETTINGS_PATH, ServedCopy, format_served_address
@@ -14,6 +13,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import GitHost
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.parts import RunnerParts
+from bot.runner_api.operations import PRIVATE_DEPENDENCIES
 from bot.runner_api.pins import MAX_NAMED_DEPENDENCIES, ListPrivateDependencies, PrivateDependency
 from bot.toolchains.table import TOOLCHAINS
 from bot.toolchains.toolchain import ProjectFiles

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import SIBLINGS
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.trial_merge import try_merge
@@ -14,6 +13,7 @@ from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner_api import runs
+from bot.runner_api.operations import SIBLINGS
 
 _WITHHELD_REASON = (
     "ecos does not know it, or not all readers of {home} may read its code. "

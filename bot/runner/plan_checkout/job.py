@@ -6,7 +6,6 @@ from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from bot.basics.errors import Misconfigured, Outage
-from bot.features.pulls.merging.arguments import PlanPull, PlanPulls
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import LeftAlone, PersonalClone
@@ -14,6 +13,7 @@ from bot.runner.plan_checkout.folder import PlanFolder
 from bot.runner.plan_checkout.profiles import ProfileChooser
 from bot.runner.plan_checkout.set_up import CloneSetUp, prepare_set_up
 from bot.runner.plan_checkout.targets import CloneTarget, fetch_target
+from bot.runner_api.plan_pulls import PlanPull, PlanPulls
 
 _CLONE_ERRORS = (LeftAlone, Misconfigured, Outage, OSError)
 """The errors that concern one clone, and do not stop the others."""

@@ -4,10 +4,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.basics.errors import Misconfigured
-from bot.features.pulls.merging.arguments import PlanPull
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_recorded_profile
+from bot.runner_api.plan_pulls import PlanPull
 
 PLAIN_PROFILE_NAME = "checkout"
 """The name of the profile for a machine on which no runner has run. It has only the accepted commands."""

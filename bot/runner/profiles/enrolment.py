@@ -2,11 +2,11 @@
 
 from collections.abc import Callable
 
-from bot.features.agents.runs.operations import ENROLL, LIST, SET
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL, LIST, SET
 from bot.system.terminal import substitute_program_name
 
 DEFAULT_DAILY_MINUTES = 240

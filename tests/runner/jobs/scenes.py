@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import DROP, TAKE_JOB
+from bot.features.agents.runs.operations import DROP
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
@@ -16,6 +16,7 @@ from bot.orchestrator.jobs.job import Readiness
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner_api.drops import DropIssue
 from bot.runner_api.jobs import TakeJob
+from bot.runner_api.operations import TAKE_JOB
 from bot.runner_api.preflight import PreflightRequest, SearchRequest
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage

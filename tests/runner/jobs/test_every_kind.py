@@ -9,7 +9,6 @@ import pytest
 from bot.api.rpc.caller import BotAddress
 from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
-from bot.features.agents.runs.operations import REPORT_JOB, TAKE_JOB
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE
@@ -20,6 +19,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.jobs import ReportResult
+from bot.runner_api.operations import REPORT_JOB, TAKE_JOB
 from bot.state.feature_tables.attempts import list_job_bookings
 from bot.system.tasks import cancel_and_wait
 from tests.runner.jobs.scenes import SCENES

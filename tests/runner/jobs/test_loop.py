@@ -7,13 +7,13 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.errors import Outage, UserMistake
-from bot.features.agents.runs.operations import REPORT_JOB
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs import loop
 from bot.runner.jobs.kinds import verdicts
 from bot.runner.jobs.local import LocalProfiles
 from bot.runner_api.jobs import JobOrder, LeasedJob, ReportResult, TakeJob, TakeResult, WaitingJob
+from bot.runner_api.operations import REPORT_JOB
 from bot.system.tasks import cancel_and_wait, wait_for
 
 pytestmark = pytest.mark.anyio

@@ -20,11 +20,11 @@ from typing import Any
 import pytest
 
 from bot.cli.client import local_bot
-from bot.features.agents.runs.operations import ENROLL, SET
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, Event, Lab, Runner, run_lab
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL, SET
 from bot.system.tasks import cancel_and_wait
 from tests.runner.kills import agent
 from tests.runner.kills.bots import run_bots_in_processes

@@ -10,11 +10,11 @@ import pytest
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.features.pulls.merging.arguments import PlanPull
 from bot.lab.runs.lab import PROFILE, TOKEN, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.folder import Folder
 from bot.runner.plan_checkout.profiles import ProfileChooser
+from bot.runner_api.plan_pulls import PlanPull
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import run_git_command, write_files
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan

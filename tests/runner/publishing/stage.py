@@ -11,7 +11,6 @@ from pathlib import Path
 from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
-from bot.features.agents.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
@@ -23,6 +22,7 @@ from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL, NEXT
 
 _CALLBACK_CLIENT_SCRIPT = """
 import _socket, os, sys

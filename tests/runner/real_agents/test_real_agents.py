@@ -14,8 +14,7 @@ import pytest
 
 from bot.app.operations import TOOLS
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.features.agents.runs.operations import LIST, SET, TOGETHER
-from bot.features.agents.tools.operations import CONTEXT
+from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
@@ -24,6 +23,7 @@ from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context
+from bot.runner_api.operations import CONTEXT, LIST, SET
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, serve_model

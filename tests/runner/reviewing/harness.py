@@ -5,11 +5,11 @@ import json
 import shlex
 from dataclasses import replace
 
-from bot.features.agents.runs.operations import LIST, NEXT
 from bot.lab.runs.lab import PROFILE
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner_api import runs
+from bot.runner_api.operations import LIST, NEXT
 from tests.runner.joining_harness import get_pull, run_git
 
 ITEM = "shop/api#1"

@@ -3,12 +3,12 @@
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.operations import ENROLL, SET
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL, SET
 from bot.system.locks import FileLock
 from bot.system.tasks import cancel_and_wait
 from tests.runner.joining_harness import get_pull, plan_together, plan_two_issues

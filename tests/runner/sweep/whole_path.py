@@ -6,7 +6,7 @@ from dataclasses import replace
 from unittest.mock import patch
 
 from bot.basics.vocabulary import PinStage
-from bot.features.agents.runs.operations import TAKE_JOB, TOGETHER
+from bot.features.agents.runs.operations import TOGETHER
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.rest import asleep
@@ -20,6 +20,7 @@ from bot.record.draft import DraftPurpose
 from bot.runner.jobs import loop
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
+from bot.runner_api.operations import TAKE_JOB
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS

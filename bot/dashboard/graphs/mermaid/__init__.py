@@ -1,6 +1,6 @@
 """Draws Mermaid's flowcharts as SVG: parses them and arranges them in layers, without network or scripts.
 
-It supports a small part of the language. The page shows other graphs, and those that are too big, as code.
+It supports a small part of the language. ``ecos graph`` and the sandbox's pages use it.
 Everything is escaped, and there are no style attributes, as a strict content security policy requires.
 """
 

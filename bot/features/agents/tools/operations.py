@@ -1,4 +1,7 @@
-"""Declares the tools with which agents work on issues, and the operations behind ``ecos agent`` and ``answer``."""
+"""Declares the tools with which agents work on issues, and the operations behind ``ecos agent`` and ``answer``.
+
+Runners call ``context`` and ``ask`` too, so these two are in ``bot/runner_api/operations.py``.
+"""
 
 from typing import TYPE_CHECKING
 
@@ -50,17 +53,6 @@ CLAIM = Tool(
     title="Claim an issue",
     for_runs=True,
 )
-CONTEXT = Tool(
-    "work.context",
-    types.Context,
-    types.ContextReport,
-    lambda bot: _get_claim_tools(bot).get_issue_context,
-    READS,
-    slow=True,
-    title="Read an issue",
-    open_world=True,
-    for_runs=True,
-)
 NOTE = Tool(
     "work.note", types.Note, Outcome, lambda bot: _get_claim_tools(bot).add_note, title="Leave a note", for_runs=True
 )
@@ -81,14 +73,6 @@ BLOCK = Tool(
     Outcome,
     lambda bot: _get_claim_tools(bot).holds.block_issue,
     title="Wait for a blocker",
-    for_runs=True,
-)
-ASK = Tool(
-    "work.ask",
-    types.Ask,
-    Outcome,
-    lambda bot: _get_claim_tools(bot).holds.ask_question,
-    title="Ask a person",
     for_runs=True,
 )
 DONE = Tool(

@@ -8,11 +8,10 @@ from bot.features.pulls.merging.arguments import (
     JudgeChecks,
     JudgedChecks,
     ListMerge,
-    ListPlanPulls,
     MergeList,
-    PlanPulls,
     RequestMerge,
 )
+from bot.runner_api.plan_pulls import ListPlanPulls, PlanPulls
 
 
 def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:

@@ -9,7 +9,6 @@ from typing import Any
 import msgspec
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.features.agents.runs.operations import BEGIN_REVIEW, REPORT_REVIEW
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -17,6 +16,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
+from bot.runner_api.operations import BEGIN_REVIEW, REPORT_REVIEW
 from bot.runner_api.reviews import BeginReview, ReportReview
 from bot.runner_api.runs import ProfileLimits
 from bot.system.tasks import cancel_and_wait, wait_for

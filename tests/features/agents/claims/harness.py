@@ -15,6 +15,7 @@ from bot.api.operation import HandlerParts, Operation, Tool
 from bot.app.operations import OPERATIONS
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
+from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.sessions.tools.service import SessionTools
 from bot.features.agents.sessions.tools.view import format_context_sessions
@@ -87,7 +88,8 @@ class AgentServices:
                 self.preflight,
                 self.staffing,
                 sessions,
-            ]
+            ],
+            bind_runner_operations(self.runs, self.claims),
         )
         self.runner = OperationRunner(
             parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints

@@ -10,10 +10,11 @@ import pytest
 
 from bot.api.operation import Operation
 from bot.app.operations import OPERATIONS
-from bot.features.agents.runs.operations import END, ENROLL, NEXT, REQUEST
+from bot.features.agents.runs.operations import REQUEST
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from bot.runner_api import runs
+from bot.runner_api.operations import END, ENROLL, NEXT
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness

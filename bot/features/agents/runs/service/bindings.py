@@ -1,0 +1,27 @@
+"""Names the handler of each operation that runners call."""
+
+from bot.api.operation import HandlerBinding, bind_handler
+from bot.features.agents.runs.service.handlers import RunService
+from bot.features.agents.tools.service import ClaimTools
+from bot.runner_api import operations
+
+
+def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[HandlerBinding]:
+    return [
+        bind_handler(operations.ENROLL, runs.enroll_profile),
+        bind_handler(operations.SET, runs.set_limits),
+        bind_handler(operations.LIST, runs.list_runs),
+        bind_handler(operations.NEXT, runs.get_next_job),
+        bind_handler(operations.BEAT, runs.handle_heartbeat),
+        bind_handler(operations.APPEND_TRANSCRIPT, runs.append_transcript),
+        bind_handler(operations.END, runs.end_attempt),
+        bind_handler(operations.BASE, runs.record_base_result),
+        bind_handler(operations.SIBLINGS, runs.list_sibling_repositories),
+        bind_handler(operations.PRIVATE_DEPENDENCIES, runs.list_private_dependencies),
+        bind_handler(operations.BEGIN_REVIEW, runs.begin_review),
+        bind_handler(operations.REPORT_REVIEW, runs.record_review_use),
+        bind_handler(operations.TAKE_JOB, runs.take_job),
+        bind_handler(operations.REPORT_JOB, runs.report_job),
+        bind_handler(operations.CONTEXT, claims.get_issue_context),
+        bind_handler(operations.ASK, claims.holds.ask_question),
+    ]

@@ -1,0 +1,48 @@
+"""Defines the operations that runners call.
+
+Their handlers belong to features, so ``bot/features/agents/runs/service/bindings.py`` names them.
+"""
+
+from bot.api.arguments import Outcome
+from bot.api.operation import CallerRight, Operation, OperationEffect, Tool
+from bot.runner_api import agent_tools, jobs, pins, reviews, runs
+
+READS = OperationEffect.READS
+IDEMPOTENT = OperationEffect.IDEMPOTENT
+RUNNER = CallerRight.RUNNER
+
+ENROLL = Operation("runs.enroll", runs.Enroll, str, effect=IDEMPOTENT)
+SET = Operation("runs.set", runs.Set, runs.ProfileRow, effect=IDEMPOTENT, right=RUNNER)
+LIST = Operation("runs.list", runs.List, runs.RunListing, effect=READS, right=RUNNER)
+NEXT = Operation("runs.next", runs.Next, runs.NextResult, effect=IDEMPOTENT, right=RUNNER)
+BEAT = Operation("runs.beat", runs.Beat, runs.BeatResult, effect=IDEMPOTENT, right=RUNNER)
+APPEND_TRANSCRIPT = Operation("runs.append_transcript", runs.AppendTranscript, bool, effect=IDEMPOTENT, right=RUNNER)
+END = Operation("runs.end", runs.End, runs.EndResult, effect=IDEMPOTENT, right=RUNNER)
+BASE = Operation("runs.base", runs.BaseReport, bool, effect=IDEMPOTENT, right=RUNNER)
+SIBLINGS = Operation("runs.siblings", runs.ListSiblings, runs.SiblingRepositories, effect=READS, right=RUNNER)
+PRIVATE_DEPENDENCIES = Operation(
+    "runs.private_dependencies",
+    pins.ListPrivateDependencies,
+    tuple[pins.PrivateDependency, ...],
+    effect=READS,
+    right=RUNNER,
+)
+BEGIN_REVIEW = Operation(
+    "runs.begin_review", reviews.BeginReview, reviews.ReviewAllowance, effect=IDEMPOTENT, right=RUNNER
+)
+REPORT_REVIEW = Operation("runs.report_review", reviews.ReportReview, bool, effect=IDEMPOTENT, right=RUNNER)
+TAKE_JOB = Operation("runs.take_job", jobs.TakeJob, jobs.TakeResult, effect=IDEMPOTENT, right=RUNNER)
+REPORT_JOB = Operation("runs.report_job", jobs.ReportJob, jobs.ReportResult, effect=IDEMPOTENT, right=RUNNER)
+
+# A runner calls these two tools in the name of its agent.
+CONTEXT = Tool(
+    name="work.context",
+    params=agent_tools.Context,
+    result=agent_tools.ContextReport,
+    effect=READS,
+    slow=True,
+    title="Read an issue",
+    open_world=True,
+    for_runs=True,
+)
+ASK = Tool("work.ask", agent_tools.Ask, Outcome, title="Ask a person", for_runs=True)
