@@ -17,7 +17,7 @@ from bot.basics.frozen import dataclass
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.hidden_text import blank_hidden_text
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.blocks import MAX_PARSED_LINES, find_line_number, normalize_newlines
+from bot.text.markdown.blocks import LINE_END, MAX_PARSED_LINES, find_line_number, normalize_newlines
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
@@ -31,7 +31,6 @@ _COLUMN_NAME_CHARS = 40
 _MARKUP_CHARS = 20
 """How much longer a block may be than the words of its entry, without saying more."""
 
-_LINE_END = compile_lazily(r"\r\n|\r|\n")
 _MARKUP_SIGN = compile_lazily(r"[&*<\[\\_`~]")
 _IMAGE_ADDRESS_OR_TAG = compile_lazily(r"!\[[^\[\]]*\]|(?<=\])\([^()]*\)|<[A-Za-z/][^<>]*>")
 _HTML_TAG = compile_lazily(r"<[^<>]*>")
@@ -76,7 +75,7 @@ def read_passages(
     ``words`` are cut to ``max_words`` code points. If there are more than ``max_prose`` passages of prose,
     neighbours under one heading are joined, as far as that helps.
     """
-    line_starts = [line_end.end() for line_end in _LINE_END.finditer(document.source)]
+    line_starts = [line_end.end() for line_end in LINE_END.finditer(document.source)]
     entry_lines = [bisect_right(line_starts, entry.start) for entry in entries]
     entry_texts, prose_blocks = _sort_blocks(list(_iter_blocks(document)), entries, entry_lines)
     headings = [index for index, entry in enumerate(entries) if entry.kind is OutlineEntryKind.HEADING]

@@ -18,7 +18,7 @@ from bot.text.lazy_pattern import compile_lazily
 MAX_PARSED_LINES = 4_000
 """The maximum number of lines of a text that are parsed. This keeps the time for any body near a tenth of a second."""
 
-_EOL = compile_lazily(r"\r\n|\r|\n")
+LINE_END = compile_lazily(r"\r\n|\r|\n")
 _FENCE = compile_lazily(r"`{3}|~{3}")
 # Matches code within HTML, or HTML that is not shown at all, up to its own end or the end of the block.
 _HTML_CODE_OR_COMMENT = compile_lazily(
@@ -82,12 +82,12 @@ class BlockStructure:
 
 def normalize_newlines(text: str) -> str:
     """Return ``text`` with every line end replaced by a line feed."""
-    return _EOL.sub("\n", text)
+    return LINE_END.sub("\n", text)
 
 
 def find_line_number(text: str, offset: int) -> int:
     """Return the number of the line that contains ``offset``, counted from 0."""
-    return len(_EOL.findall(text, 0, offset))
+    return len(LINE_END.findall(text, 0, offset))
 
 
 def would_last_block_absorb_appended_comment(text: str, gap: str = "") -> bool:

@@ -19,6 +19,7 @@ from markdown_it.rules_block import StateBlock, html_block, list_block, referenc
 from markdown_it.token import Token
 
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.markdown.blocks import LINE_END
 from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, MarkdownDocument, VisibleLine
 from bot.text.markdown.inline import InlineKind, split_into_spans_and_links
 from bot.text.markdown.lines import split_block_into_lines
@@ -39,7 +40,6 @@ several times.
 MAX_TABLE_CELLS = 4_096
 """The maximum size of a table, as columns times rows. A larger table is read as plain lines."""
 
-_EOL = compile_lazily(r"\r\n|\n|\r")
 _DETAILS_OR_QUOTE_TAG = compile_lazily(r"<(/?)(details|blockquote)(?![\w-])", re.IGNORECASE)
 _HTML_LIST_START = compile_lazily(r"<[uo]l\b", re.IGNORECASE)
 _HTML_LIST_END = compile_lazily(r"</[uo]l\b", re.IGNORECASE)
@@ -249,7 +249,7 @@ def _split_source_lines_within_limits(source: str) -> tuple[list[int], list[str]
     fits_length_limit = len(source) <= MAX_SOURCE_CHARS
     open_fence = ""
     while position < len(source):
-        line_end = _EOL.search(source, position, MAX_SOURCE_CHARS + 2)
+        line_end = LINE_END.search(source, position, MAX_SOURCE_CHARS + 2)
         stop, next_start = line_end.span() if line_end else (len(source), len(source))
         row = source[position:stop].replace("\x00", "\ufffd")
         total_cost += 1 / 8 if open_fence else _estimate_row_parsing_cost(row)
