@@ -25,7 +25,7 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from bot.cli.client.ledger import open_ledger_view
+from bot.cli.client.ledger import open_ledger_view, open_ledger_view_or_empty
 from bot.crews.brief import Brief, PlanLineKind
 from bot.crews.strict_json import parse_brief
 from bot.features.plans.drafts.table import OPEN_DRAFTS
@@ -46,6 +46,13 @@ def run_ecos(environment: Mapping[str, str], *words: str) -> str:
     return subprocess.run([ECOS, *words], env=environment, capture_output=True, text=True, check=False).stdout
 
 
+def is_imported(environment: Mapping[str, str], repository_count: int) -> bool:
+    """Return whether the bot has read all repositories, and decided all that it has received."""
+    with open_ledger_view_or_empty(environment) as ledger:
+        state = ledger.state
+    return len(state.repositories) >= repository_count and not state.imports and not state.waiting_causes
+
+
 @contextmanager
 def serve_story(story: Path) -> Iterator[dict[str, str]]:
     """Run a sandbox with ``story`` and a bot that has imported it, and yield the variables that reach the bot."""
@@ -64,9 +71,8 @@ def serve_story(story: Path) -> Iterator[dict[str, str]]:
         next(line for line in sandbox.stdout if "Pages" in line)
         start("serve")
         count = len(yaml.safe_load(story.read_text("utf-8"))["ecosystem"]["repositories"])
-        while f"{count} of {count} repositor" not in run_ecos(environment, "status"):
+        while not is_imported(environment, count):
             time.sleep(1)
-        time.sleep(10)  # for the links of the last repository
         yield environment
 
 
