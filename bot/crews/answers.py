@@ -158,7 +158,9 @@ def _normalize_matching(matching: Matching, brief: Brief) -> Matching:
 
 def _shorten_sentences(text: str, max_length: int) -> str:
     # It ends at a word, since the first digits of a number would name another item.
-    return shorten(to_plain_line(text, 2 * max_length), max_length, placeholder=" …", break_long_words=False)
+    line = shorten(to_plain_line(text, 2 * max_length), max_length, placeholder=" …", break_long_words=False)
+    # A model may copy the dots that stand for a sentence in its prompt's example.
+    return line if any(map(str.isalnum, line)) else ""
 
 
 def serialize_answer(answer: Matching | Review) -> str:

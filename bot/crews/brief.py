@@ -4,6 +4,7 @@ The items of the plan are called its "theory". Anybody may have written the text
 treat them as data.
 """
 
+import re
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
@@ -14,6 +15,8 @@ from bot.record.draft import DraftPurpose
 
 MAX_FACT_TEXT_LENGTH = 240
 """Maximum length of a title, and of the words by which an item of the plan is quoted, in code points."""
+FACT_ID_PATTERN = re.compile(r"\b[TW][0-9]+\b(?! ?#)")
+"""Matches a word that looks like the id of a fact."""
 UNSAID = "…"
 """Stands for a sentence that may not be shown. The gap or the conflict that it told of still counts."""
 
@@ -60,7 +63,7 @@ class TheoryFact:
 class WorkFact:
     """An issue or pull request with a confirmed link to the master issue, or a part of such an issue.
 
-    Its id is ``W1``, ``W2`` and so on.
+    Its id is ``W1``, ``W2`` and so on, without those that people's texts in the brief have as words.
     """
 
     id: FactId

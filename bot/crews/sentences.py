@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.crews.answers import MAX_SUMMARY_LENGTH, build_matches, fit_match_to_item
-from bot.crews.brief import UNSAID, Brief, Explanation, PlanWorkPair
+from bot.crews.brief import FACT_ID_PATTERN, UNSAID, Brief, Explanation, PlanWorkPair
 from bot.crews.port import Finished
+from bot.text.item_names import find_item_names
 from bot.text.plain import to_plain_line, truncate_line
 
 MAX_SENTENCES = 3
@@ -25,14 +26,6 @@ _SENTENCE_GAP = re.compile(
     re.VERBOSE,
 )
 _ADDRESS = re.compile(r"://|\bwww\.|/(?:issues|pulls?)/\d", re.IGNORECASE)
-_FACT_ID = re.compile(r"\b[TW][0-9]+\b(?! ?#)")
-_NAMED_ITEM = re.compile(
-    r"""
-      (?:(?P<word>\w[\w./-]*)(?P<gap>\ ?))? (?:\#|(?<!\b[CF])\#\ |\bGH-) (?P<number>\d+)
-    | \b(?:issue|ticket|PR|pull\ request)s?\ (?:n[°o]\.?\ ?)? (?P<numbers>\d+(?:(?:,|\ and|\ or|\ et|\ ou)\ \d+)*)
-    """,
-    re.VERBOSE | re.IGNORECASE,
-)
 _BOLD_WORDS = re.compile(r"(?<!\w)\*\*(\S.*?)\*\*(?!\w)")
 _MARKUP = re.compile(r"`|\\+(?=[#`])|(?<![\w.~])/+(?=ecos\b)", re.IGNORECASE)
 """Matches the Markdown that a model writes out of habit, and the slash of a command."""
@@ -70,53 +63,61 @@ def check_sentences(text: str, brief: Brief) -> str:
         return ""
     line = to_plain_line(text, 2 * MAX_SUMMARY_LENGTH).translate(_NUMBER_SIGNS)
     sentences = _SENTENCE_GAP.split(_MARKUP.sub("", _BOLD_WORDS.sub(r"\1", line)).strip())
-    names = _name_fact_ids(brief)
+    peoples_words = "\n".join(_iter_peoples_texts(brief))
+    names = _name_fact_ids(" ".join(sentences), brief, peoples_words)
     kept = [
-        _FACT_ID.sub(lambda fact_id: names.get(fact_id[0], fact_id[0]), sentence)
+        FACT_ID_PATTERN.sub(lambda fact_id: names.get(fact_id[0], fact_id[0]), sentence)
         for sentence in sentences
         if not _ADDRESS.search(sentence)
-        and all(fact_id in names or fact_id.startswith("T") for fact_id in _FACT_ID.findall(sentence))
-        and _names_only_given_items(sentence, brief)
+        and all(fact_id in names or fact_id.startswith("T") for fact_id in FACT_ID_PATTERN.findall(sentence))
+        and _names_only_given_items(sentence, brief, peoples_words)
     ]
     return " ".join(kept[:MAX_SENTENCES])
 
 
-def _name_fact_ids(brief: Brief) -> dict[str, str]:
-    """Return what readers call each fact. An id that people wrote themselves, as in "a T4 GPU", stands for itself."""
-    names: dict[str, str] = {work.id: work.ref for work in brief.work}
-    for item in brief.theory:
-        names[item.id] = f"'{truncate_line(_NAMED_ITEM.sub('…', item.words), _QUOTED_ITEM_CHARS)}'"
-    peoples_words = " ".join(_iter_peoples_texts(brief))
-    return names | {word: word for word in _FACT_ID.findall(peoples_words)}
+def _name_fact_ids(text: str, brief: Brief, peoples_words: str) -> dict[str, str]:
+    """Return what readers call each fact in ``text``.
+
+    An id that people wrote themselves, as in "a T4 GPU", stands for itself. Work gets no such id.
+    """
+    names: dict[str, str] = {item.id: _quote_without_item_names(item.words) for item in brief.theory if item.id in text}
+    names |= {word: word for word in FACT_ID_PATTERN.findall(peoples_words)}
+    return names | {work.id: work.ref for work in brief.work}
+
+
+def _quote_without_item_names(words: str) -> str:
+    for name in reversed([*find_item_names(words)]):
+        if not name.is_standard:
+            words = f"{words[: name.begin]}…{words[name.end :]}"
+    return f"'{truncate_line(words, _QUOTED_ITEM_CHARS)}'"
 
 
 def _iter_peoples_texts(brief: Brief) -> Iterator[str]:
+    yield brief.title
     yield from (item.text or item.words for item in brief.theory)
-    yield from (work.title for work in brief.work)
+    yield from (text for work in brief.work for text in (work.title, work.body))
 
 
-def _names_only_given_items(sentence: str, brief: Brief) -> bool:
+def _names_only_given_items(sentence: str, brief: Brief, peoples_words: str) -> bool:
     """Return whether each item in ``sentence`` is in ``brief``.
 
     A bare number means an item of the plan's own repository, or of the repository that was named before it.
     """
     given = {_split_ref(ref) for ref in (brief.ref, *(work.ref for work in brief.work))}
-    given_repositories = {repository for repository, _ in given}
     own_repository = last_repository = _split_ref(brief.ref)[0]
-    for name in _NAMED_ITEM.finditer(sentence):
-        word = (name["word"] or "").rpartition("/")[2].casefold()
-        if word and (not name["gap"] or word in given_repositories):
-            last_repository = word
-            repositories = {word}
-        else:
-            repositories = {own_repository, last_repository}
-        for number in re.findall(r"\d+", name["number"] or name["numbers"]):
+    for name in find_item_names(sentence, (repository for repository, _ in given)):
+        # A repository may be called like a standard, so the model may only repeat such a name.
+        if name.is_standard and re.search(rf"\b{re.escape(sentence[name.begin : name.end])}\b", peoples_words):
+            continue
+        repositories = {name.repository} if name.repository else {own_repository, last_repository}
+        last_repository = name.repository or last_repository
+        for number in name.numbers:
             if given.isdisjoint((repository, number) for repository in repositories):
                 return False
     return True
 
 
-def _split_ref(ref: str) -> tuple[str, str]:
+def _split_ref(ref: str) -> tuple[str, int]:
     """Return the name of the repository in ``ref``, without its owner and in lower case, and the number."""
     repository, _, number = ref.partition("#")
-    return repository.rpartition("/")[2].casefold(), number
+    return repository.rpartition("/")[2].casefold(), int(number)

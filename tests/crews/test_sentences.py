@@ -26,6 +26,8 @@ from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
         ("It is in `FLUENCE` #12 and docs#8.", "It is in FLUENCE #12 and docs#8."),
         ("FLUENCE#10 and #11 make 2**32 ids.", "FLUENCE#10 and #11 make 2**32 ids."),
         ("W1/W2 and W3-W4 do.", "FLUENCE#10/FLUENCE#11 and FLUENCE#12-FLUENCE#13 do."),
+        ("FLUENCE#10/FLUENCE#11 do.", "FLUENCE#10/FLUENCE#11 do."),
+        ("It is in FLUENCE issue #12.", "It is in FLUENCE issue #12."),
         ("It serves issue #1, e.g. by leases.", "It serves issue #1, e.g. by leases."),
         ("It repeats T4.", "It repeats 'Hash chain'."),
         ("It covers T100 in C# 12 and W3C terms.", "It covers T100 in C# 12 and W3C terms."),
@@ -44,6 +46,31 @@ def test_word_of_the_document_that_looks_like_an_id_stays():
     assert check_sentences("W1 trains T5.", brief) == "FLUENCE#10 trains T5."
 
 
+def test_id_of_work_is_replaced_even_if_the_document_has_that_word():
+    brief = replace(BRIEF, theory=(*BRIEF.theory, make_task_fact(9, "Ship in W1 or W52", False)))
+
+    assert check_sentences("W1 ships in W52.", brief) == "FLUENCE#10 ships in W52."
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("written", "shown"),
+    [
+        ("W1 signs through PKCS#11.", "FLUENCE#10 signs through PKCS#11."),
+        ("It repeats T9.", "It repeats 'Support PKCS#11, as in …'."),
+        ("It needs PKCS#1.", ""),
+        ("It needs Vault#7.", ""),
+        ("It needs PKCS#11/#99.", ""),
+        ("It needs BOLT#2.", ""),
+    ],
+)
+def test_name_of_a_standard_stays_if_people_wrote_it_and_no_given_repository_has_that_name(written, shown):
+    theory = (*BRIEF.theory, make_task_fact(9, "Support PKCS#11, as in Vault#7", False))
+    work = (*BRIEF.work, make_work_fact(9, "BOLT#1", "Prepare BOLT#2", ItemState.OPEN))
+
+    assert check_sentences(written, replace(BRIEF, theory=theory, work=work)) == shown
+
+
 @pytest.mark.guard
 @pytest.mark.parametrize(
     "name",
@@ -54,6 +81,11 @@ def test_word_of_the_document_that_looks_like_an_id_stays():
         "Vault#10",
         "FLUENCE#1",
         "FLUENCE #1",
+        "FLUENCE issue #1",
+        "FLUENCE#10/Vault#11",
+        "@Vault#7x",
+        "Vault # 7",
+        "NODE#7",
         "FLUENCE＃99",
         "FLUENCE\\#\u200b99",
         "FLUENCE#<!-- -->99",
@@ -98,6 +130,29 @@ def test_line_that_names_an_item_gets_no_work_by_its_words(line):
     work = (BRIEF.work[0], make_work_fact(2, "a/b#2", "Hash chain", ItemState.OPEN))
 
     assert (FactId("T1"), FactId("W2")) not in match_by_similar_words(replace(BRIEF, theory=theory, work=work))
+
+
+def test_work_that_resembles_a_line_with_its_own_item_does_not_go_to_the_second_best_line():
+    second_best = make_task_fact(2, "Check the chain of the hash tool", False)
+    work = (BRIEF.work[0], make_work_fact(2, "a/b#2", "Chain", ItemState.OPEN))
+
+    def match(first_line):
+        return match_by_similar_words(replace(BRIEF, theory=(first_line, second_best), work=work))
+
+    assert match(make_task_fact(1, "Leases", False, 1)) == (("T2", "W2"),)
+    assert match(make_task_fact(1, "Chain", False, 1)) == ()
+    assert match(replace(make_task_fact(1, "Chain", False), names_other_work=True)) == ()
+
+
+@pytest.mark.parametrize("dots", ["…", "...", " … "])
+def test_dots_that_a_model_copies_from_the_example_are_no_sentence(dots):
+    said = answer(
+        {"theory": "T4", "work": ["W7"], "how": dots, "missing": dots, "conflict": dots},
+        {"theory": "T7", "work": [], "missing": dots},
+        summary=dots,
+    )
+
+    assert json.loads(said) == {"pairs": [{"theory": "T4", "work": ["W7"]}]}
 
 
 def test_model_may_say_only_a_conflict_about_a_line_that_names_its_work():

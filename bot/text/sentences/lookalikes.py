@@ -92,7 +92,7 @@ _ITEM_URL = compile_lazily(
     re.IGNORECASE,
 )
 _BRANCH_URL = compile_lazily(r"/(?:tree|compare|branch|branches)/")
-_STANDARD_NAMES = make_word_set(
+STANDARD_NAMES = make_word_set(
     "AES AGPL ANSI APACHE ARM ASCII AVX BASE BIP BLAKE BOLT BSD CC COVID CP CRC CVE CWE DDR EC ECMA ED EIP EN "
     "EPSG ERC ES FIPS GCC GHSA GLIBC GMT GPL GPT HMAC HTTP IEC IEEE INT IPV ISO JAVA JDK JEP JRE JSR KEM LATIN "
     "LGPL LLVM MD MPEG MPL NIP NIST NODE OAUTH OWASP PEP PHP PKCS PYTHON RFC RIPEMD RS RSA SHA SHA2 SHA3 SHAKE "
@@ -232,7 +232,7 @@ def _looks_like_item_reference(match: re.Match[str] | None, grammar: GrammarSett
         return False
     if match["url"]:
         return _classify_url_as_item_branch_or_other(match["url"]) is ReferenceLikeness.ITEM
-    if (match["key"] or match["name"]) in _STANDARD_NAMES:
+    if (match["key"] or match["name"]) in STANDARD_NAMES:
         return False
     return not (match["empty"] and match["name"]) or _is_item_kind_or_repository_alias(match["name"], grammar)  # "C#"
 

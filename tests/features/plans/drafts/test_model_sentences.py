@@ -171,7 +171,7 @@ def test_new_paragraph_in_a_long_document_keeps_the_approved_sentences():
     assert "Three rounds" in read_section(harness)
 
 
-@pytest.mark.parametrize("name", ["Vault#7", "Vault#999", "torvalds/linux#12", "DevTools#162"])
+@pytest.mark.parametrize("name", ["Vault#7", "Vault#999", "Nowhere#7", "torvalds/linux#12", "DevTools#162"])
 def test_task_that_names_an_item_outside_the_brief_gets_no_other_work_and_is_no_gap(name):
     harness = start_with_document(ScriptedModel([{"theory": "Voting", "work": ["Vote in three phases"]}]))
     harness.edit_body("anna", HERE, f"## Notes\n- [ ] Voting, as discussed in {name}")
@@ -180,6 +180,27 @@ def test_task_that_names_an_item_outside_the_brief_gets_no_other_work_and_is_no_
     proposal = wait_for_proposals(harness)[-1]
     assert "found by" not in proposal
     assert "No work identified" not in proposal
+
+
+def test_task_that_names_a_standard_gets_its_work_and_its_sentence():
+    signing = {"theory": "Support", "work": ["Vote in three phases"], "how": "It signs through PKCS#11."}
+    harness = start_with_document(ScriptedModel([signing]))
+    harness.edit_body("anna", HERE, "- [ ] Support PKCS#11")
+    say(harness, DOCS)
+
+    proposal = strip_markup(wait_for_proposals(harness)[-1])
+    assert "“Support PKCS#11”: WAZAA#32" in proposal
+    assert "It signs through PKCS#11." in proposal
+
+
+def test_work_gets_no_id_that_the_plan_or_any_work_has_as_a_word():
+    harness = start_with_document(ScriptedModel([VOTING | {"how": "It votes in W1, W2 and W4."}]))
+    harness.edit_body("anna", HERE, f"{DOCUMENT}\nWe begin in W1.")
+    harness.create_issue("anna", "WAZAA", "Rest in W2", "Part of #29\n\nAgain in W4.")
+    say(harness, DOCS)
+
+    assert "It votes in W1, W2 and W4." in wait_for_proposals(harness)[-1]
+    assert [work.id for work in harness.jobs[-1].brief.work] == ["W3", "W5", "W6", "W7"]
 
 
 def test_sentence_goes_with_its_passage_and_stays_when_others_move():

@@ -10,14 +10,14 @@ from hashlib import sha256
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP, SectionDue
-from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS, list_linked_work, stamp_items
+from bot.features.plans.drafts.stamps import list_linked_work, stamp_items
 from bot.features.plans.drafts.table import (
     LINK_THEORY_SECTIONS,
     ApprovedSection,
     is_section_edited_by_person,
     list_open_drafts,
 )
-from bot.features.plans.drafts.writers.briefing import find_parts_of_linked
+from bot.features.plans.drafts.writers.briefing import find_candidates
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -132,8 +132,8 @@ class SectionUpdater(FeatureWorker):
         linked = list_linked_work(item, state)
         # A section of an earlier version knows no parts, and an upgrade alone must not renew it.
         has_parts = COMPARISON_STEP in dict(section.steps)
-        parts = find_parts_of_linked(item, linked, build_item_audience(item, self._context)) if has_parts else ()
-        return stamp_items((item, *[*linked, *parts][:MAX_WORK_ITEMS]), item, state)
+        candidates = find_candidates(item, linked, build_item_audience(item, self._context), with_parts=has_parts)
+        return stamp_items((item, *candidates.items), item, state)
 
     async def _request_draft(self, item: IssueId) -> None:
         """Log that the section of ``item`` is due for a new draft, or postpone that while it has an open draft."""

@@ -4,12 +4,12 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 (P12).
 """
 
-import re
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import count
 
 from bot.basics.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
+from bot.crews.brief import FACT_ID_PATTERN, MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES, read_plan_passages
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.orchestrator.inputs import name_lookup
@@ -19,6 +19,7 @@ from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
+from bot.text.item_names import find_item_names
 from bot.text.passages import PlanPassage
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
@@ -42,6 +43,17 @@ _FACT_KIND_BY_ENTRY_KIND = {
 FactIdsByItem = Mapping[IssueId, FactId]
 
 
+@dataclass(frozen=True, slots=True)
+class Candidates:
+    """The work that a draft compares with a plan."""
+
+    items: tuple[IssueId, ...]
+    """The linked items and then their parts, as far as they fit into a brief."""
+    parents: Mapping[IssueId, IssueId]
+    """The linked item that each part belongs to."""
+    omitted_count: int
+
+
 def build_brief(
     item: IssueId,
     purpose: DraftPurpose,
@@ -63,11 +75,15 @@ def build_brief(
     linked = list_linked_work(item, audience.state) if subjects is None else subjects
     if subjects is None and not any(passage.entry or linked for passage in passages):
         return None
-    parents = find_parts_of_linked(item, linked, audience) if purpose is DraftPurpose.LINK_THEORY else {}
-    candidates = [*linked, *parents]
-    fact_ids = {work: FactId(f"W{number}") for number, work in enumerate(candidates[:MAX_WORK_ITEMS], start=1)}
+    candidates = find_candidates(item, linked, audience, with_parts=purpose is DraftPurpose.LINK_THEORY)
     has_whole_text = purpose in PURPOSES_WITH_SENTENCES
     planned = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
+    peoples_texts = (
+        audience.get_title_text(item) or "",
+        *(passage.text or passage.words for passage in planned),
+        *(words for work in candidates.items for words in _get_title_and_body(work, audience)),
+    )
+    fact_ids = dict(zip(candidates.items, _generate_work_ids(peoples_texts), strict=False))
     items_by_line = _map_lines_to_items(item, text, audience)
     plan_facts = (
         _build_plan_fact(number, passage, purpose, fact_ids, _list_named_items(passage, item, items_by_line, audience))
@@ -78,7 +94,7 @@ def build_brief(
     work_facts = (
         replace(
             _build_work_fact(fact_id, work, item, audience, body_chars),
-            part_of=fact_ids[parents[work]] if work in parents else None,
+            part_of=fact_ids[candidates.parents[work]] if work in candidates.parents else None,
         )
         for work, fact_id in fact_ids.items()
     )
@@ -91,11 +107,18 @@ def build_brief(
         language=audience.language,
         theory=tuple(plan_facts),
         work=tuple(work_facts),
-        omitted=len(passages) - len(planned) + len(candidates) - len(fact_ids),
+        omitted=len(passages) - len(planned) + candidates.omitted_count,
     )
 
 
-def find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
+def find_candidates(item: IssueId, linked: Sequence[IssueId], audience: Audience, *, with_parts: bool) -> Candidates:
+    """Return the work for a draft about ``item``: the ``linked`` items and, if ``with_parts`` is set, their parts."""
+    parents = _find_parts_of_linked(item, linked, audience) if with_parts else {}
+    items = (*linked, *parents)
+    return Candidates(items[:MAX_WORK_ITEMS], parents, omitted_count=len(items[MAX_WORK_ITEMS:]))
+
+
+def _find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
     """Return the visible parts of the ``linked`` items that are not linked themselves, each with its parent."""
     known_items = {item, *linked}
     parents: dict[IssueId, IssueId] = {}
@@ -104,6 +127,18 @@ def find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Aud
             if part not in known_items and part in audience.state.items and audience.can_see_item(part):
                 parents.setdefault(part, parent)
     return parents
+
+
+def _generate_work_ids(peoples_texts: Iterable[str]) -> Iterator[FactId]:
+    """Yield ids for work, except those that people wrote, as "W1" for a week. In a sentence, they could mean both."""
+    peoples_words = {word for text in peoples_texts for word in FACT_ID_PATTERN.findall(text)}
+    return (FactId(f"W{number}") for number in count(1) if f"W{number}" not in peoples_words)
+
+
+def _get_title_and_body(item: IssueId, audience: Audience) -> tuple[str, str]:
+    snapshot = audience.state.items.get(item)
+    body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
+    return audience.get_title_text(item) or "", body or ""
 
 
 def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:
@@ -152,7 +187,8 @@ def _build_plan_fact(
 def _names_unknown_item(task: OutlineEntry) -> bool:
     """Return whether ``task`` names an item of a repository that its readers do not know, other than as a blocker."""
     has_other_names = task.mentions or task.requires or task.blocks or task.requires_unknown
-    return task.unknown or (not has_other_names and re.search(r"\w#[0-9]", task.words) is not None)
+    has_full_name = any(name.repository and not name.is_standard for name in find_item_names(task.words))
+    return task.unknown or (has_full_name and not has_other_names)
 
 
 def _list_named_items(
@@ -175,18 +211,18 @@ def _build_work_fact(
 ) -> WorkFact:
     snapshot = audience.state.items.get(work_item)
     link = _find_link_between(work_item, plan_item, audience)
-    body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
+    title, body = _get_title_and_body(work_item, audience)
     return WorkFact(
         id=fact_id,
         item=work_item,
         ref=audience.render_short_name(work_item),
-        title=to_plain_line(audience.get_title_text(work_item) or "", MAX_FACT_TEXT_LENGTH),
+        title=to_plain_line(title, MAX_FACT_TEXT_LENGTH),
         state=snapshot.state if snapshot is not None else ItemState.OPEN,
         relation=link.relation,
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
-        body=to_plain_line(body or "", body_chars),
+        body=to_plain_line(body, body_chars),
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 
