@@ -37,7 +37,7 @@ from tests.end_to_end.process import ROOT
 Capture = pytest.CaptureFixture[str]
 User = dict[str, str]
 URL = "http://127.0.0.1:8029"
-NOTICE = f"Using the demo at {URL}.\n"
+NOTICE = f"Using the simulated GitHub at {URL}.\n"
 STALE = "This may be out of date: ecos is not running"
 """No bot runs in these tests."""
 

@@ -1,4 +1,4 @@
-"""Lets commands in another terminal find a running ``ecos demo``.
+"""Lets commands in another terminal find a running ``ecos demo`` or ``ecos sandbox --up``.
 
 A demo announces itself with a file in the user's state folder and holds a lock on it, so the file of a killed
 demo is ignored. Nothing in the current folder can name a demo. Nearly every command imports this module, so
@@ -85,7 +85,9 @@ def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[Callab
         try:
             mark_ready = _write_announcement(stack, _locate_demos_folder(environment, make=True), demo)
         except OSError as error:
-            _print_to_stderr(f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there.")
+            _print_to_stderr(
+                f"Other terminals cannot find this simulation ({error}). Set ECOS_DATA_DIR={demo.folder} there."
+            )
         yield mark_ready
 
 
@@ -101,12 +103,13 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
     demo, file, ready = demos[-1]
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME) > _read_mtime(file):
         _print_to_stderr(
-            f"Using your scan in {_LOCAL_DATA_FOLDER}, which is newer than the running demo. "
-            f"For the demo, set ECOS_DATA_DIR={demo.folder}"
+            f"Using your scan in {_LOCAL_DATA_FOLDER}, which is newer than the running simulation. "
+            f"For the simulation, set ECOS_DATA_DIR={demo.folder}"
         )
         return environment
     newest_note = f", the newest of {len(demos)}" if demos[1:] else ""
-    _print_to_stderr(f"Using the demo at {demo.url}{newest_note}.{'' if ready else ' Waiting until it is loaded.'}")
+    waiting_note = "" if ready else " Waiting until it is loaded."
+    _print_to_stderr(f"Using the simulated GitHub at {demo.url}{newest_note}.{waiting_note}")
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME):
         _print_to_stderr(f"For your scan, set ECOS_DATA_DIR={_LOCAL_DATA_FOLDER}")
     if installation := find_installation(environment):
@@ -135,10 +138,10 @@ def warn_of_unused_demo(environment: Mapping[str, str], command: str) -> None:
     if may_use_address and _is_agent_of_demo(environment):
         return
     if command in COMMANDS_NEVER_USING_DEMO:
-        advice = "It never uses a demo."
+        advice = "It never uses a simulation."
     else:
-        advice = f"For the demo, unset ECOS_DATA_DIR and ECOS_URL, and use a folder without {_LOCAL_DATA_FOLDER}."
-    _print_to_stderr(f"A demo or practice runs, but `ecos {command}` uses your real installation. {advice}")
+        advice = f"For the simulation, unset ECOS_DATA_DIR and ECOS_URL, and use a folder without {_LOCAL_DATA_FOLDER}."
+    _print_to_stderr(f"A simulated GitHub runs, but `ecos {command}` uses your real installation. {advice}")
 
 
 def find_running_demo(environment: Mapping[str, str]) -> Demo | None:

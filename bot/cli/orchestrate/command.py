@@ -109,7 +109,7 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
             if demo := _find_demo_if_no_app(environment):
                 from bot.cli.orchestrate.simulated import run_simulated_github  # noqa: PLC0415 only this needs the lab
 
-                hint = f"A demo runs at {demo.url} and no App is set up: the group gets a simulated GitHub of its own."
+                hint = f"A simulated GitHub runs at {demo.url} and no App is set up: the group gets one of its own."
                 print_safe_text(hint, err=True)
                 github = stack.enter_context(run_simulated_github(environment, demo, runner))
                 environment = github.environment

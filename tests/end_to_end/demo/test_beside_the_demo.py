@@ -85,13 +85,13 @@ def test_ten_commands_from_the_project_plan_work_against_the_running_demo(beside
         for line, patterns in PLAN.items():
             ended = beside.run(line)
             assert ended.returncode == 0, (line, ended.stdout, ended.stderr)
-            demo = require_match(r"\AUsing the demo at (http://127\.0\.0\.1:\d+)\.$", ended.stderr)
+            demo = require_match(r"\AUsing the simulated GitHub at (http://127\.0\.0\.1:\d+)\.$", ended.stderr)
             assert ("the first master issue" in ended.stderr) == ("--create" in line)
             for pattern in patterns:
                 require_match(pattern, ended.stdout)
         wait_for_output(" leads", output, group)
         said = wait_for_output("4/4 up", output, group)
-        assert said.startswith(f"A demo runs at {demo} ")
+        assert said.startswith(f"A simulated GitHub runs at {demo} ")
         require_match(r"^Group +wazaa, fluence, kiva, devtools \(Raft, new\)", said)
         assert require_match(r"^GitHub +(\S+) \(simulated", said) != demo
         group.send_signal(SIGINT)
