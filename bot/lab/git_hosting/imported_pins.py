@@ -1,4 +1,4 @@
-"""Points the pins between imported clones at the simulated GitHub, and finds those that cannot move there."""
+"""Points the pins between imported clones at the simulated GitHub, and finds those that it cannot serve."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -28,7 +28,7 @@ COMMIT_MESSAGE = "Take the other repositories from the simulated GitHub"
 async def redirect_pins(server: GitServer, owner: str, clones_by_name: Mapping[str, Path]) -> list[str]:
     """Add a commit to each repository whose manifests have the git address of another of the clones.
 
-    Return lines for the user, which name these commits and each pin at which a merge would wait.
+    Return lines for the user, which name these commits and the pins at which a merge may wait.
     """
     repos = list(server.box.world.store.repositories.values())
     addresses = {name: _list_addresses(clone) for name, clone in clones_by_name.items()}
@@ -99,23 +99,27 @@ def _commit_texts(server: GitServer, repo: Repository, texts: Mapping[str, str])
 
 
 def _warn_of_stuck_pins(server: GitServer, owner: str, files_by_name: Mapping[str, ProjectFiles]) -> Iterator[str]:
-    """Yield a warning, with its remedy, for each pin that the simulated GitHub cannot serve."""
+    """Yield a warning for each pinned commit that is missing, and one line for all pins from a registry.
+
+    Whether those matter depends on the plan, and the list of its merge says so.
+    """
     store = server.box.world.store
+    registry_pins = []
     for user, library in permutations(store.repositories.values(), 2):
         pins = find_own_pins(files_by_name[user.name], Library(f"{owner}/{library.name}", files_by_name[library.name]))
         if not pins:
             continue
         pin = pins[0]
         if pin.kind is PinKind.RELEASE or pin.toolchain == "go":
-            source = "its folder" if pin.toolchain == "go" else "its git address"
-            yield (
-                f"Warning: {user.name} takes {library.name} from a registry, where this practice cannot release it. "
-                f"Without a release, its pin of {library.name} cannot move. Take it from {source}, commit, "
-                "and start again: see docs/try.md#if-one-clone-depends-on-another"
-            )
+            registry_pins.append(f"{user.name} on {library.name}")
         elif pin.current and pin.current not in store.commits:
             yield (
                 f"Warning: {user.name} pins {library.name} at {pin.current[:7]}, which is not in the copied history. "
                 f"In {library.name}, check out a branch that has it (if shallow, `git fetch --unshallow`), "
                 "and start again."
             )
+    if registry_pins:
+        yield (
+            f"These dependencies come from a package registry, which is not simulated: {', '.join(registry_pins)}. "
+            "If a merge waits for a release, see docs/try.md#if-one-clone-depends-on-another"
+        )

@@ -140,6 +140,23 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
             assert "moved its pins" in visitor.text
 
 
+@pytest.mark.long
+def test_start_names_all_pins_from_a_registry_in_one_line_that_is_no_warning(terminal, tmp_path):
+    for name, dependencies in {"lib": [], "parser": ["lib>=1"], "tool": ["lib>=1", "parser>=1"]}.items():
+        terminal.run(f"git init -q {name}")
+        manifest = f'[project]\nname = "{name}"\nversion = "1.0"\ndependencies = {dependencies}\n'
+        (terminal.folder / name / "pyproject.toml").write_text(manifest)
+        terminal.run(f"cd {name}; git add .; {COMMIT} -m One").check_returncode()
+
+    # Without an agent, the practice ends after it has copied the clones.
+    ecos = shlex.join(get_fork_client_command())
+    printed = terminal.run(f"{ecos} sandbox --up lib parser tool --agent none --port 0").stdout
+
+    (line,) = (line for line in printed.splitlines() if "registry" in line)
+    assert sorted(re.findall(r"\w+ on \w+", line)) == ["parser on lib", "tool on lib", "tool on parser"]
+    assert "Warning" not in printed
+
+
 def install_agent_of_kit(kit, config: Path) -> None:
     """Save the manual's agent script, extended by the changes of ``kit``, with a profile that has its commands."""
     script = re.search(r"(?s)```python\n(.*?)```", (ROOT / "docs/try.md").read_text())[1]
