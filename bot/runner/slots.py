@@ -120,9 +120,7 @@ class AgentRunner:
 
         If the bot refuses the runner, this raises UserMistake or Misconfigured once all agents have ended.
         """
-        limits = self._work_request.limits
-        if (limits.dollars or limits.daily_dollars) and not limits.minutes:
-            self._warn_of_dollar_limit(self._parts.profile, None)
+        await self._check_declared_dollar_limit()
         self._set_slot_count(self._wanted_slots)
         side_tasks = [asyncio.create_task(self._run_housekeeping())]
         if not self._once:
@@ -374,6 +372,17 @@ class AgentRunner:
 
     def _report_connection_change(self, outage: Outage | None) -> None:
         self._report_notice(f"{outage}. Trying again." if outage else "ecos answers again.")
+
+    async def _check_declared_dollar_limit(self) -> None:
+        """Warn of the profile's own limit in dollars before a planner spends, unless `ecos run set` limits minutes."""
+        limits = self._work_request.limits
+        if limits.minutes or not (limits.dollars or limits.daily_dollars):
+            return
+        profile = self._parts.profile
+        with suppress(Outage):  # The first attempt warns then.
+            rows = (await self._parts.bot.call(LIST, runs.List())).profiles
+            minutes = next((row.limits.minutes for row in rows if row.name == profile.name), None)
+            self._warn_of_dollar_limit(profile, minutes and 60 * minutes)
 
     def _warn_of_dollar_limit(self, profile: AgentLaunchProfile, seconds_left: float | None) -> None:
         """Warn once that a limit in dollars cannot stop this profile's agent, if that is so."""

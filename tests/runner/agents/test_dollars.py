@@ -2,8 +2,12 @@
 
 import pytest
 
+from bot.lab.runs.lab import PROFILE
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner_api import runs
+from bot.runner_api.operations import SET
+from tests.runner.machine import machine as machine
 
 
 @pytest.mark.parametrize("name", ["opencode", "codex", "cursor", "aider"])
@@ -21,3 +25,17 @@ def test_enforceable_dollar_limit_causes_no_warning(settings):
 @pytest.mark.parametrize(("limits", "seconds_left"), [({"minutes": 90}, 5400), ({}, 1800)])
 def test_limited_minutes_cause_no_warning(limits, seconds_left):
     assert build_dollar_limit_warning(AgentLaunchProfile("own", ("agent",), limits=limits), seconds_left) is None
+
+
+@pytest.mark.slow
+@pytest.mark.anyio
+async def test_runner_stops_warning_of_the_profiles_dollars_once_a_command_has_limited_the_minutes(machine):
+    async def count_warnings_of_start():
+        await machine.run_once("echo table > table.txt", dollars=2)
+        return sum("may not stop" in event.detail for event in machine.events)
+
+    assert await count_warnings_of_start() == 1
+
+    await machine.parts.bot.call(SET, runs.Set(PROFILE, runs.ProfileLimits(minutes=30)))
+
+    assert await count_warnings_of_start() == 0
