@@ -38,7 +38,7 @@ from bot.features.pulls.merging.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
-from bot.record.draft import PROPOSAL_EXPIRY
+from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.branches import BRANCHES
@@ -380,13 +380,18 @@ def _build_review_key(pull: IssueId, state: State) -> str:
 
 
 def find_proposals(audience: Audience, within: Collection[IssueId] | None = None) -> Iterator[tuple[DraftId, Draft]]:
-    """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first."""
+    """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first.
+
+    A closed plan needs no issues, so its split is left out until the plan is reopened.
+    """
     state = audience.state
     for name, draft in sorted(OPEN_DRAFTS.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
         if draft.item not in state.items or (within is not None and draft.item not in within):
             continue
         if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
             continue  # it is closed once ecos has caught up
+        if draft.purpose is DraftPurpose.SPLIT and not audience.is_open(draft.item):
+            continue
         is_shown = draft.comment and draft.body and audience.words(draft.body)
         is_readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
         if is_shown and is_readable and not are_quotes_outdated(draft, state, audience.words):

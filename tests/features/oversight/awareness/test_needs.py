@@ -125,6 +125,19 @@ def test_scan_report_merges_the_running_bots_proposals_with_the_scanned_pull_req
     assert scan(view(harness)) == {("review", "WAZAA#32"), ("proposal", "WAZAA#29")}
 
 
+def test_proposed_split_needs_no_approval_while_its_plan_is_closed():
+    harness = AgentHarness()
+    plan = f"WAZAA#{harness.act(acts.OpenIssue('anna', WAZAA, 'Diary', '- [ ] Store harvests')).number}"
+    harness.comment_and_settle("anna", plan, "/ecos split")
+    assert "proposal" in list_rules(harness)
+
+    harness.act_and_settle(acts.CloseIssue, "anna", plan)
+    assert "proposal" not in list_rules(harness)
+
+    harness.act_and_settle(acts.ReopenIssue, "anna", plan)
+    assert "proposal" in list_rules(harness)
+
+
 def test_expired_proposal_no_longer_needs_attention():
     harness = AgentHarness()
     harness.comment_and_settle("anna", "WAZAA#31", "Part of #29")

@@ -112,6 +112,19 @@ def test_dropped_issues_and_manual_steps_are_counted_apart():
     assert read_position(night) == ("merged", "2 of 2 merged", *apart)
 
 
+def test_merged_issue_and_closed_manual_step_do_not_count_as_unready_for_review():
+    night = play_night(WORKS)
+    step = night.add(API)
+    night.act_and_settle(acts.AddLabel, "anna", step, MANUAL_STEP_LABEL)
+    night.act_and_settle(acts.CloseIssue, "anna", step)
+    assert read_position(night) == ("review", "2 of 2 ready for review")
+
+    request_merge(night, night.pulls[API])
+    night.wait(300_000)
+
+    assert read_position(night) == ("review", "1 of 1 ready for review", "1 done")
+
+
 @pytest.mark.long
 def test_partial_merge_says_that_it_stopped_until_a_new_commit_needs_a_review():
     night = play_night(WORKS)
@@ -124,7 +137,7 @@ def test_partial_merge_says_that_it_stopped_until_a_new_commit_needs_a_review():
     night.wait(300_000)
     assert read_position(night) == ("merge-stopped", "1 of 2 merged")
     night.act_and_settle(acts.Push, "anna", night.pulls[WEB])
-    assert read_position(night) == ("review", "1 of 2 ready for review", "1 done")
+    assert read_position(night) == ("review", "1 of 1 ready for review", "1 done")
 
 
 @pytest.mark.long
