@@ -4,20 +4,25 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import Language, Visibility
+from bot.basics.vocabulary import Language, RepoName, Visibility
 from bot.features.pulls.merging.branch_rules import BranchProtection
 from bot.github.objects import parse_shape
+from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.preflight.texts import describe_finding
 from bot.runner_api import runs
 from bot.runner_api.preflight import PreflightFinding, Problem
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
-from tests.features.pulls.merging.desk import MergeHarness, build_store
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, MergeHarness, build_store
 
 
 def locate_page(harness):
     return f"/preflight/gerivdb/{harness.plan.replace('#', '/')}"
+
+
+def add_workflow(desk):
+    desk.act(acts.WriteFile("anna", RepoName("gerivdb", "WAZAA"), ".github/workflows/ci.yml", "on: push\n"))
 
 
 def list_github_warnings(desk):
@@ -57,14 +62,36 @@ def test_free_plans_refusal_to_show_rules_is_no_finding():
 
 
 @pytest.mark.slow
-def test_token_without_the_workflow_scope_gets_the_command_that_adds_it():
+def test_token_without_the_workflow_scope_is_a_warning_only_once_a_repository_has_a_workflow():
     desk = MergeHarness(polls=True, store=replace(build_store(), token_scopes=("repo",)))
+    assert list_github_warnings(desk) == []
+
+    add_workflow(desk)
     (warning,) = list_github_warnings(desk)
     assert "`gh auth refresh --scopes workflow`" in warning
 
 
+@pytest.mark.slow
+def test_token_for_public_repositories_is_no_warning_for_work_in_those():
+    store = replace(build_store(visibility=Visibility.PUBLIC), token_scopes=("public_repo", "workflow"))
+    assert list_github_warnings(MergeHarness(polls=True, store=store)) == []
+
+
+@pytest.mark.slow
+def test_owner_who_has_ended_the_adoption_is_not_warned_of_it():
+    desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
+    assert "`ecos adopt` allows it" in "".join(list_github_warnings(desk))
+
+    desk.comment_and_settle("gerivdb", desk.plan, "/ecos adopt")
+    desk.comment_and_settle("gerivdb", desk.plan, "/ecos adopt --stop")
+
+    assert list_github_warnings(desk) == []
+
+
 def test_app_is_told_each_permission_that_a_merge_needs():
-    contents, workflows = list_github_warnings(MergeHarness(store=build_store("read")))
+    desk = MergeHarness(store=build_store("read"))
+    add_workflow(desk)
+    contents, workflows = list_github_warnings(desk)
     assert "`contents: write`" in contents
     assert "`workflows: write`" in workflows
 

@@ -6,17 +6,15 @@ from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.split.comment import parse_dependencies, parse_proposal
 from bot.features.agents.split.inheritance import inherit_needs
-from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.record.draft import DraftPurpose
+from bot.features.oversight.preflight.tools.repositories import list_proposals
 from bot.runner_api.preflight import PreflightFinding, Problem
 from bot.work.graph import find_reachable
 
 
 def check_steps_between(caller: Caller, plan: IssueId) -> Iterator[PreflightFinding]:
-    for draft in OPEN_DRAFTS.of(caller.state).values():
-        if draft.purpose is DraftPurpose.SPLIT and draft.item == plan:
-            for step, waiting in map_steps_between(caller.get_stored_text(draft.body) or "").items():
-                yield PreflightFinding(Problem.STEP_BETWEEN, step, ", ".join(waiting))
+    for _, proposal in list_proposals(caller, plan):
+        for step, waiting in map_steps_between(proposal).items():
+            yield PreflightFinding(Problem.STEP_BETWEEN, step, ", ".join(waiting))
 
 
 def map_steps_between(proposal: str) -> dict[str, list[str]]:

@@ -48,15 +48,21 @@ def find_plan_scripts(caller: Caller, plan: IssueId) -> set[str]:
     return scripts.union(script for _, script in list_proposed_work(caller, plan))
 
 
+def list_proposals(caller: Caller, plan: IssueId | None) -> Iterator[tuple[IssueId, str]]:
+    """Yield the plan and the text of each proposed split: those of ``plan``, or all."""
+    for draft in OPEN_DRAFTS.of(caller.state).values():
+        if draft.purpose is DraftPurpose.SPLIT and plan in (None, draft.item):
+            yield draft.item, caller.get_stored_text(draft.body) or ""
+
+
 def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[RepoId, str]]:
     """Yield the repository and the script, if any, of each proposed issue that is not for a person."""
     state = caller.state
-    for draft in OPEN_DRAFTS.of(state).values():
-        home = state.repositories.get(draft.item.repo)
-        if not home or draft.purpose is not DraftPurpose.SPLIT or plan not in (None, draft.item):
+    for item, proposal in list_proposals(caller, plan):
+        if (home := state.repositories.get(item.repo)) is None:
             continue
         audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
-        for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
+        for issue in parse_proposal(proposal).issues:
             script = issue.script if AGENT_NAME_PATTERN.fullmatch(issue.script) else ""
             if not issue.is_manual:
                 yield from ((repo, script) for repo in resolve_repository_field(issue.repository, audience))

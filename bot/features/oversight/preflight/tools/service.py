@@ -16,6 +16,7 @@ from bot.features.oversight.preflight.branch_rules import check_branch_rules
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
 from bot.features.oversight.preflight.tools.machine_checks import MachineChecks
 from bot.features.oversight.preflight.tools.manual_steps import check_steps_between
+from bot.features.oversight.preflight.tools.needed_rights import drop_unneeded_rights
 from bot.features.oversight.preflight.tools.outside_users import check_outside_users
 from bot.features.oversight.preflight.tools.repositories import (
     find_plan_scripts,
@@ -46,6 +47,7 @@ from bot.runner_api.preflight import (
     SearchRequest,
 )
 from bot.runner_api.preflight_jobs import MachineOrder
+from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.model import State
 from bot.work.plan import find_contained_work
@@ -144,7 +146,7 @@ class PreflightService:
             repositories=order.repositories,
             agents=agents,
             scripts=order.scripts,
-            findings=tuple(dict.fromkeys(findings)),
+            findings=tuple(await drop_unneeded_rights([*dict.fromkeys(findings)], caller, repos, plan)),
         )
 
     async def fetch_later_results(self, caller: Caller) -> LaterResults:
@@ -221,8 +223,9 @@ def _check_agents(
 
 
 def _check_adoption(repos: Sequence[RepoId], state: State) -> list[PreflightFinding]:
-    unadopted = (state.repositories[repo] for repo in repos if not is_adopted(repo, state))
-    owners = {repository.snapshot.name.owner for repository in unadopted}
+    """Name the owners that have yet to decide on the adoption. Whoever has ended one knows what that means."""
+    undecided = (repo for repo in repos if not (is_adopted(repo, state) or find_adoption_stop(repo, state)))
+    owners = {state.repositories[repo].snapshot.name.owner for repo in undecided}
     return [PreflightFinding(Problem.NOT_ADOPTED, owner) for owner in sorted(owners)]
 
 
