@@ -101,8 +101,18 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
 
 
+def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
+    """Say how the test of a default branch has ended. Of mere advice, say only where to read it."""
+    if test.has_problem and not test.stops_work:
+        return _render("base_advice", language, repository=test.repository)
+    return describe_base_test(test, language)
+
+
 def describe_command_outcome(result: CommandResult, language: Language = Language.ENGLISH) -> str:
-    """Say how a command does on the default branch, such as "251 pass, 2 fail already"."""
+    """Say how a command does on the default branch, such as "251 pass, 2 fail already".
+
+    The failures of a command in which no test passes are called errors, since it may be a type checker.
+    """
     return _render(
         "command_outcome",
         language,

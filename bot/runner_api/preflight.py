@@ -158,7 +158,7 @@ class CommandOutcome(StrEnum):
 
     PASSES = "passes"
     OLD_FAILURES = "old-failures"
-    """Some of its tests fail, and it names them. So it still checks the others."""
+    """It names the tests that fail, or its type errors. So a new failure can be told from them."""
     CHECKS_NOTHING = "checks-nothing"
     """It fails, and names no test that could be compared."""
     NO_TEST = "no-test"
@@ -180,7 +180,7 @@ class CommandResult:
     ending: str = ""
     """The words that say how a failing command has ended."""
     first_failures: tuple[str, ...] = ()
-    """The names of the first few tests that fail."""
+    """The names of the first few failed tests or type errors."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,10 +209,14 @@ class BaseTest:
         return [result for result in self.commands if result.outcome is CommandOutcome.CHECKS_NOTHING]
 
     @property
+    def stops_work(self) -> bool:
+        """Whether no work can be tested in the repository until a person acts."""
+        return self.outcome == "not-run" or (self.outcome == "failed" and not self.can_be_compared)
+
+    @property
     def has_problem(self) -> bool:
-        if self.outcome == "failed":
-            return not self.can_be_compared or bool(self.unchecked_commands)
-        return self.outcome in ("not-run", "no-test")
+        """Whether the work stops, or will not be checked in full."""
+        return self.stops_work or self.outcome == "no-test" or bool(self.unchecked_commands)
 
 
 @dataclass(frozen=True, slots=True)

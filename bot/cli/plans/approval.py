@@ -25,7 +25,7 @@ from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
-from bot.preflight.texts import describe_finding, describe_settings, join_repeated_findings
+from bot.preflight.texts import describe_base_test, describe_finding, describe_settings, join_repeated_findings
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem
 from bot.runner_api.runs import Together
@@ -126,8 +126,11 @@ def confirm_base_tests(
         with suppress(KeyboardInterrupt):
             _print_line("Waiting for the tests, before anything is approved. Ctrl-C skips the wait.")
             for test in coming_results:
+                shown = newest[test.profile, test.repository]
                 newest[test.profile, test.repository] = test
-                _show_base_test(test)
+                # A test with a problem runs again, and its earlier result was shown before the wait.
+                if describe_base_test(test) != describe_base_test(shown):
+                    _show_base_test(test)
     has_problem = any(test.has_problem for test in newest.values())
     # Ctrl-C alone must not approve, since the person may have meant to stop.
     is_skipped = any(test.is_running for test in newest.values())

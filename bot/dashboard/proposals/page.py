@@ -145,12 +145,13 @@ async def describe_draft(
         is_from_outline=draft.engine is DraftAuthorKind.TEMPLATE,
         has_planner=has_planner(parts.calls.ports, draft.agent),
     )
+    offers_adoption = should_offer_adoption(draft.item, viewer, parts)
     return replace(
         await run_in_thread(_add_saved_split, page, text, parts.pages),
         editor=await run_in_thread(build, text, draft.item, readers, typed),
-        preflight=await describe_preflight(viewer, draft.item, parts),
+        preflight=await describe_preflight(viewer, draft.item, parts, offers_adoption=offers_adoption),
         waits=await run_in_thread(describe_proposed_waits, text, draft.item, viewer.audience),
-        offers_adoption=should_offer_adoption(draft.item, viewer, parts),
+        offers_adoption=offers_adoption,
         problems=problems or await run_in_thread(_list_problems, draft, parts.state, readers),
         revision=find_revision(name, parts.state),
     )

@@ -44,9 +44,17 @@ class PreflightPage(TypedDict):
 
 
 async def describe_preflight(
-    viewer: Viewer, plan: IssueId | None, parts: BotParts, *, repository: str | None = None
+    viewer: Viewer,
+    plan: IssueId | None,
+    parts: BotParts,
+    *,
+    repository: str | None = None,
+    offers_adoption: bool = False,
 ) -> PreflightCard | None:
-    """Check ``plan``, ``repository`` or all work, for ``preflight/card.html``. Only an operator gets any data."""
+    """Check ``plan``, ``repository`` or all work, for ``preflight/card.html``. Only an operator gets any data.
+
+    A page that ``offers_adoption`` explains that itself, and gets no warning about it.
+    """
     if not viewer.operates or parts.preflight is None:
         return None
     operator = await act_as_operator(parts)
@@ -72,6 +80,7 @@ async def describe_preflight(
             *(
                 describe_command_offer(finding, offer, language) or describe_finding(finding, language)
                 for finding in preflight.findings
+                if not (offers_adoption and finding.problem is Problem.NOT_ADOPTED)
             ),
             *(describe_base_test(test, language) for test in tests if test.has_problem),
         ],
@@ -98,6 +107,8 @@ class BaseTestNotice:
 
     text: str
     has_problem: bool
+    stops_work: bool = False
+    """Whether pages show it among the needs. All others are folded into one line."""
 
 
 async def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
@@ -110,7 +121,7 @@ async def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTe
     tests = (test for test in results.base_tests if test.has_problem or test.outcome is None)
     return [
         *(
-            BaseTestNotice(describe_base_test(test, language), test.has_problem)
+            BaseTestNotice(describe_base_test(test, language), test.has_problem, test.stops_work)
             for test in tests
             if test.repository in visible
         ),

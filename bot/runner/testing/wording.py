@@ -73,7 +73,7 @@ def take_last_lines(output: str, max_characters: int) -> str:
 
 
 def _list_known_failures(run: SuiteRun) -> list[str]:
-    """List the tests that fail in ``run``, and each failed command that names none."""
+    """List the failed tests and type errors of ``run``, and each failed command that names none."""
     names: list[str] = []
     for failed in run.failed_commands:
         if failed.names_its_failures:
@@ -87,7 +87,7 @@ def summarize_comparison(comparison: Comparison, run: SuiteRun) -> str:
     """Return the lines for the log that say what ``comparison`` has found about ``run``."""
     lines = [line for failure in comparison.new_failures for line in _name_new_failure(failure)]
     names_by_heading = {
-        "These tests fail on the base too:": comparison.old_failures,
+        "These failures are on the base too:": comparison.old_failures,
         "These commands fail on the base too, and have checked nothing:": [row.label for row in comparison.unchecked],
         "These failed in only one of two tries:": run.unsteady,
     }
@@ -99,7 +99,7 @@ def summarize_comparison(comparison: Comparison, run: SuiteRun) -> str:
 
 def _name_new_failure(failure: NewFailure) -> Iterator[str]:
     if failure.tests:
-        yield f"These tests of `{failure.run.label}` fail, and must pass:"
+        yield f"`{failure.run.label}` has these new failures, which you must mend:"
         yield from list_names(failure.tests)
     else:
         yield f"`{failure.run.label}` must pass, but {failure.run.detail}."

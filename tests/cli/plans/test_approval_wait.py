@@ -32,6 +32,13 @@ def test_base_with_a_problem_needs_a_yes(known, coming):
         confirm_base_tests([known], coming)
 
 
+def test_problem_that_was_shown_before_the_wait_is_not_shown_again(capsys):
+    with pytest.raises(UserMistake):
+        confirm_base_tests([replace(FAILED, is_running=True)], [FAILED])
+
+    assert "fails on main" not in capsys.readouterr().err
+
+
 def test_ctrl_c_ends_the_wait_and_needs_a_yes():
     def press_ctrl_c():
         raise KeyboardInterrupt

@@ -91,6 +91,7 @@ async def test_no_test_runs_once_the_runners_wrapper_is_gone_from_its_profile(la
 async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, options, choice):
     world = laptop.box.world
     world.store = replace(world.store, token_scopes=("repo",))
+    laptop.act(acts.WriteFile, "app", ".github/workflows/ci.yml", "on: push\n")
     async with propose_split(laptop):
         world.faults = replace(world.faults, token_lacks=("contents=write",))
         assert (await laptop.run("doctor"))[1].count("--scopes workflow") == 1
@@ -168,8 +169,9 @@ async def test_command_that_checks_nothing_and_project_without_a_command_are_nam
     laptop.act(acts.WriteFile, "app", "web/package.json", "{}")
     async with propose_split(laptop) as (up, draft), open_dashboard(up) as (browser, _):
         await browser.get(f"/drafts/{draft}")
-        await up.says("the repository has no folder backnd")
+        await up.says("The test commands of noor/app do not check all its work")
         page = (await browser.get(f"/drafts/{draft}")).text
+    assert "the repository has no folder backnd" in page
     assert "No command covers <code>web/</code>" in page
     assert "found nothing that would stop" not in page
 

@@ -106,9 +106,9 @@ _EARLIER_TESTS_SENTENCES = {
     ),
 }
 _OLD_FAILURES_REMARK = (
-    "These tests fail on the base branch too. That is no finding, unless the issue asks to mend them:\n"
+    "The base branch has these failures too. That is no finding, unless the issue asks to mend them:\n"
 )
-_UNCHECKED_REMARK = "These commands fail on the base branch too, and name no tests, so they have checked nothing:\n"
+_UNCHECKED_REMARK = "These commands fail on the base branch too, and do not show that anything still passes:\n"
 _UNCOVERED_REMARK = "No test command covers the changed projects in these folders, so nothing has checked them:\n"
 _MENDED_REMARK = "These fail on the base branch, and pass now:\n"
 _UNSTEADY_REMARK = "These failed once and passed once, with the same code:\n"

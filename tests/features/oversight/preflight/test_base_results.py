@@ -9,16 +9,20 @@ from bot.preflight.texts import (
     describe_command_offer,
     describe_command_outcome,
     describe_settings,
+    summarize_base_test,
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import describe_suite_run
+from bot.runner.testing.comparison import NewFailure
 from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.runner.testing.wording import describe_new_failures
 from bot.runner_api.preflight import BaseTest, CommandOffer, PlannedCommands, Preflight, PreflightFinding, Problem
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport
+from bot.toolchains.type_errors import read_type_errors
 
 KEY = "the-key-of-the-gateway"
 SETUP = place_in_root(("uv", "sync"), ("npm", "ci"), ("generate",))
@@ -45,6 +49,27 @@ def test_only_the_first_failed_tests_are_named_and_without_secrets():
     lines = format_base_test(describe(SuiteRun((CommandRun(PYTEST, "pytest", False, report),))))
 
     assert [line for line in lines if " - " in line] == ["    - a[***]", "    - b", "    - c", "    - and 2 more"]
+
+
+def test_errors_of_a_type_checker_are_not_counted_or_named_as_tests():
+    report = read_type_errors("a.py:1: error: No.  [misc]\nb.py:2: error: No.  [misc]\n")
+    run = CommandRun(LINT, "lint", False, report)
+
+    test = describe(SuiteRun((run,)))
+
+    assert "  test   lint: fails already, with 2 errors" in format_base_test(test)
+    assert describe_command_outcome(test.commands[-2], Language.FRENCH) == "échoue déjà, avec 2 erreurs"
+    assert "test" not in describe_new_failures([NewFailure(run, report.failing)])
+
+
+def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it():
+    stop = describe(SuiteRun((RED_LINT,)))
+    advice = describe(SuiteRun((RED_LINT, CommandRun(BUILD, "build", True))))
+
+    assert summarize_base_test(stop) == describe_base_test(stop)
+    assert summarize_base_test(advice) == (
+        "The test commands of acme/api do not check all its work. `ecos doctor` says why, and what to do."
+    )
 
 
 def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on():

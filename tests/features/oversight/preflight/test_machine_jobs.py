@@ -113,6 +113,23 @@ def test_warning_about_a_base_is_looked_at_again_until_its_cause_has_gone():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("outcome", "words", "is_folded"), [("no-test", "No test ran for", True), ("failed", "fails on main", False)]
+)
+def test_home_page_has_a_base_below_the_needs_and_folds_it_unless_it_stops_the_work(outcome, words, is_folded):
+    harness = RunHarness()
+    check(harness)
+    do_job(harness, REPORT)
+    do_job(harness, BaseTestResult(replace(BASE, test=replace(BASE.test, outcome=outcome))))
+
+    above_needs, _, rest = Visitor(harness, "anna").html("/").partition('<h2 id="needs"')
+    visible, _, folded = rest.partition('id="set-up"><summary>1 note about the set-up</summary>')
+
+    assert words not in above_needs
+    assert (words in folded.partition("</details>")[0], words in visible) == (is_folded, not is_folded)
+
+
+@pytest.mark.slow
 def test_other_token_with_a_profile_of_the_same_name_learns_nothing_of_a_base_test():
     harness = RunHarness()
     check(harness)

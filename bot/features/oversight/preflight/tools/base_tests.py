@@ -13,7 +13,7 @@ from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.oversight.preflight.reported import limit_size
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
-from bot.preflight.texts import describe_base_test
+from bot.preflight.texts import summarize_base_test
 from bot.runner_api.preflight import BaseTest
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, BaseState, BaseTestResult
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -119,7 +119,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
         base.state = replace(reported, test=test)
         base.changed_at = caller.ports.now()
         if not test.is_running and (test.outcome, test.has_problem) != (earlier.outcome, earlier.has_problem):
-            self.tell(describe_base_test(test))
+            self.tell(summarize_base_test(test))
         return True
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
