@@ -38,8 +38,8 @@ from bot.system.terminal import format_program_invocation, get_program_name, has
 POLICY_VARIABLE = "ECOS_ECOSYSTEM"
 START_ARGUMENTS = "serve --poll"
 UPDATES_HINT = (
-    "To get an update proposed when a linked master issue changes, set `propose_updates: true` in that file. "
-    "Like a roll-up, it needs `ecos adopt`."
+    "To get an update proposed when a linked plan changes, set `propose_updates: true` in that file. "
+    "It needs `ecos adopt`."
 )
 """The line that follows the path of a newly written policy, which has these updates off."""
 
