@@ -5,7 +5,8 @@ from textwrap import indent
 
 from bot.basics.vocabulary import Language
 from bot.findings.marks import CUT_LINE
-from bot.findings.wording import MAX_NAMES_PER_REMARK, Remark, WordedVerdict, word_unshown_names
+from bot.findings.remark import Remark
+from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedVerdict, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.text.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code

@@ -1,20 +1,13 @@
-"""Puts verdicts and reviews into words. What ecos says stays apart from what an agent or a repository supplied."""
+"""Puts findings and reviews into words. What ecos says stays apart from what an agent or a repository supplied."""
 
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language
-from bot.findings.of_commits import (
-    IssueVerdict,
-    JudgedCommit,
-    Verdict,
-    VerdictCause,
-    VerdictReason,
-    has_objections,
-    list_answers,
-    list_test_reasons,
-    list_unsettled_answers,
-)
+from bot.findings.finding import Finding, decide_verdict
+from bot.findings.kinds import FindingKind, Verdict
+from bot.findings.of_commits import has_objections, list_answers, list_unsettled_answers
+from bot.findings.remark import Remark
 from bot.record.proof import (
     CriterionAnswer,
     CriterionStatus,
@@ -31,28 +24,18 @@ from bot.text.templates import MessageTemplates
 TEXTS = MessageTemplates(__file__)
 MAX_NAMES_PER_REMARK = 10
 """The number of names that a text on GitHub shows of one remark."""
-_SHORT_COMMIT_CHARS = 7
-_CAUSES_WITH_FILES = (VerdictCause.EARLIER_TESTS_FAIL, VerdictCause.FEWER_TESTS, VerdictCause.EARLIER_TESTS_UNKNOWN)
+SHORT_COMMIT_CHARS = 7
+_KINDS_WITH_FILES = (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS, FindingKind.EARLIER_TESTS_UNKNOWN)
 
 
 @dataclass(frozen=True, slots=True)
-class Remark:
-    """A sentence of ecos, and the foreign text that it introduces."""
+class WordedFinding:
+    """A finding in words. The names of the fields are keys of the review's JSON."""
 
-    words: str
-    names: tuple[str, ...] = ()
-    """Tests, files or criteria. Show each as code."""
-    quote: str = ""
-    """A model's words. Show them as a quotation."""
-    name_count: int = 0
-    """How many names there are in all, if that is known. Say how many of them are not shown."""
-
-
-@dataclass(frozen=True, slots=True)
-class WordedReason:
-    cause: VerdictCause
+    cause: FindingKind
     commit: str | None
     words: str
+    """A whole sentence. For what is unfinished, it is the rest of a sentence that begins with the item's name."""
     details: tuple[Remark, ...] = ()
 
 
@@ -60,21 +43,17 @@ class WordedReason:
 class WordedVerdict:
     result: Verdict
     words: str
-    reasons: tuple[WordedReason, ...]
+    reasons: tuple[WordedFinding, ...]
 
 
-def word_verdict(verdict: IssueVerdict, language: Language) -> WordedVerdict:
+def word_verdict(findings: Sequence[Finding], language: Language) -> WordedVerdict:
+    """Word the verdict on an issue, with its ``findings`` as the reasons."""
+    verdict = decide_verdict(findings)
     return WordedVerdict(
-        result=verdict.verdict,
-        words=str(TEXTS[language].verdict(result=verdict.verdict.value)),
-        reasons=tuple(word_reason(reason, language) for reason in verdict.reasons),
+        result=verdict,
+        words=str(TEXTS[language].verdict(result=verdict.value)),
+        reasons=tuple(word_finding(finding, language) for finding in findings),
     )
-
-
-def word_test_caveat(commits: Sequence[JudgedCommit], language: Language) -> str:
-    """Return the few words that qualify the whole run of the last of ``commits``. A green mark needs none."""
-    causes = sorted((reason.cause for reason in list_test_reasons(commits)), key=lambda cause: cause.verdict.rank)
-    return str(TEXTS[language].test_caveat(cause=causes[0].value)) if causes else ""
 
 
 def word_unshown_names(remark: Remark, shown_count: int, language: Language) -> str:
@@ -93,29 +72,29 @@ def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iter
     if check.outcome is EarlierTestsOutcome.PASS:
         yield Remark(str(say.earlier_tests_pass()), check.changed_files)
     if check.restored_commits:
-        commits = tuple(commit[:_SHORT_COMMIT_CHARS] for commit in check.restored_commits)
+        commits = tuple(commit[:SHORT_COMMIT_CHARS] for commit in check.restored_commits)
         yield Remark(str(say.restored()), commits)
     if check.adds_no_test:
         yield Remark(str(say.adds_no_test()))
 
 
 def word_review(review: ModelReview | None, language: Language) -> Iterator[Remark]:
-    """Yield who reviewed, the findings, and the answer for each criterion. Doubts come first."""
+    """Yield who reviewed, the objections, and the answer for each criterion. Doubts come first."""
     say = TEXTS[language]
     if review is None:
         return
     yield Remark(str(say.reviewed_by()), (review.profile,))
     if review.failure:
         yield Remark(str(say.no_review(why=review.failure.value)))
-    yield from _word_objections(review, language)
+    yield from _word_dissent(review, language)
     for status in (CriterionStatus.CANNOT_TELL, CriterionStatus.MET):
         yield from word_answers(list_answers(review, status), language)
 
 
-def word_findings(findings: Iterable[ReviewFinding], language: Language) -> Iterator[Remark]:
-    for finding in findings:
-        places = (finding.place,) if finding.place else ()
-        yield Remark(str(TEXTS[language].finding()), places, finding.text)
+def word_objections(objections: Iterable[ReviewFinding], language: Language) -> Iterator[Remark]:
+    for objection in objections:
+        places = (objection.place,) if objection.place else ()
+        yield Remark(str(TEXTS[language].model_objects()), places, objection.text)
 
 
 def word_unpublished(changes: Sequence[UnpublishedChange], language: Language) -> Iterator[Remark]:
@@ -127,33 +106,48 @@ def word_unpublished(changes: Sequence[UnpublishedChange], language: Language) -
             yield Remark(words, paths[start : start + MAX_NAMES_PER_REMARK])
 
 
-def word_reason(reason: VerdictReason, language: Language) -> WordedReason:
-    cause = reason.cause
-    about = reason.about
-    check = about.check if about else None
-    review = about.review if about else None
-    details: Iterable[Remark] = ()
-    if reason.names:
-        label = str(TEXTS[language].names_label(cause=cause.value))
-        details = [Remark(label, reason.names, name_count=reason.name_count)]
-    elif reason.unpublished:
-        details = word_unpublished(reason.unpublished, language)
-    elif check and cause in _CAUSES_WITH_FILES:
-        details = _word_changed_tests(check, language)
-    elif check and check.ignored_failures and cause is VerdictCause.FAILURES_IGNORED:
-        details = [Remark(str(TEXTS[language].failed_tests()), check.ignored_failures)]
-    elif review and cause is VerdictCause.REVIEWER_OBJECTS:
-        details = _word_objections(review, language)
-    elif review and cause is VerdictCause.REVIEWER_CANNOT_TELL:
-        details = word_answers(list_unsettled_answers(review), language)
-    words = TEXTS[language].reason(
-        cause=cause.value,
-        commit=about.commit[:_SHORT_COMMIT_CHARS] if about else "",
+def word_finding(finding: Finding, language: Language) -> WordedFinding:
+    """Say what happened, and give the evidence."""
+    commit = finding.commit
+    check = commit.check if commit else None
+    review = commit.review if commit else None
+    words = TEXTS[language].what_happened(
+        kind=finding.kind.value,
+        commit=commit.commit[:SHORT_COMMIT_CHARS] if commit else "",
         outcome=check.outcome.value if check else "",
         failure=review.failure.value if review and review.failure else "",
-        count=max(reason.name_count, len(reason.names)),
+        count=max(finding.name_count, len(finding.names)),
+        login=finding.login,
     )
-    return WordedReason(cause, about.commit if about else None, str(words), tuple(details))
+    details = (*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language))
+    return WordedFinding(finding.kind, commit.commit if commit else None, str(words), details)
+
+
+def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]:
+    say = TEXTS[language]
+    if finding.names:
+        yield Remark(str(say.names_label(kind=finding.kind.value)), finding.names, name_count=finding.name_count)
+    yield from word_unpublished(finding.unpublished, language)
+    yield from word_objections(finding.objections, language)
+    for words in finding.person_words:
+        yield Remark(str(say.person_says(is_comment=finding.comment is not None)), quote=words)
+    if finding.agent_words:
+        yield Remark(str(say.agent_says()), quote=finding.agent_words)
+
+
+def _word_proof(
+    kind: FindingKind, check: EarlierTestsCheck | None, review: ModelReview | None, language: Language
+) -> Iterable[Remark]:
+    """Return the evidence that the proof of a commit has for a finding of this ``kind``."""
+    if check and kind in _KINDS_WITH_FILES:
+        return _word_changed_tests(check, language)
+    if check and check.ignored_failures and kind is FindingKind.FAILURES_IGNORED:
+        return [Remark(str(TEXTS[language].failed_tests()), check.ignored_failures)]
+    if review and kind is FindingKind.REVIEWER_OBJECTS:
+        return _word_dissent(review, language)
+    if review and kind is FindingKind.REVIEWER_CANNOT_TELL:
+        return word_answers(list_unsettled_answers(review), language)
+    return ()
 
 
 def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterator[Remark]:
@@ -178,9 +172,9 @@ def _word_counts(before: SuiteCounts | None, after: SuiteCounts, language: Langu
     return Remark(f"{now} {earlier}".strip())
 
 
-def _word_objections(review: ModelReview, language: Language) -> Iterator[Remark]:
+def _word_dissent(review: ModelReview, language: Language) -> Iterator[Remark]:
     say = TEXTS[language]
-    yield from word_findings(review.findings, language)
+    yield from word_objections(review.findings, language)
     yield from word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
     if review.objection:
         yield Remark(str(say.objection()), quote=review.objection)

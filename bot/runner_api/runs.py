@@ -6,7 +6,7 @@ from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
-from bot.findings.of_commits import JudgedCommit
+from bot.findings.judged_commit import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner_api.pins import CommandText, CommitId, FailedCommand, PassedTests, ProfileName

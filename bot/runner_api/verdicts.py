@@ -1,6 +1,6 @@
 """Defines the job that renews the verdicts in a description."""
 
-from bot.findings.of_commits import JudgedCommit
+from bot.findings.judged_commit import JudgedCommit
 from bot.runner_api.pull_job import PullJob
 
 

@@ -71,7 +71,7 @@ def test_frozen_subclass_inherits_fields_and_stays_immutable() -> None:
 
 
 def test_stdlib_dataclass_cannot_subclass_frozen_class() -> None:
-    with pytest.raises(TypeError, match=r"import dataclass from bot\.frozen"):
+    with pytest.raises(TypeError, match=r"import dataclass from bot\.basics\.frozen"):
 
         @dataclasses.dataclass(frozen=True, slots=True)
         class Wrong(Point):

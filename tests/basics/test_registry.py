@@ -8,7 +8,7 @@ from bot.basics.registry import Registry, cache_until_registries_change, registe
 
 
 def test_reading_registry_too_early_raises_error_naming_register_features() -> None:
-    with pytest.raises(BrokenInvariant, match=r"call bot\.feature_list\.register_features\(\)"):
+    with pytest.raises(BrokenInvariant, match=r"call register_features\(\)"):
         _ = Registry("core").rows
 
 

@@ -119,7 +119,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
     printed = capsys.readouterr().out
     assert "Criterion: Rounds to cents\n" in printed
     assert "The agent says:\n      > I rounded" in printed
-    assert "Test passed: make test (but the earlier tests were not checked)\n" in printed
+    assert "but the earlier tests were not checked: `make test`\n" in printed
 
 
 def print_review(harness, capsys):
@@ -306,7 +306,7 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     show_review(Visitor(harness, "anna").json(path_of(harness)))
     printed = capsys.readouterr().out
     assert "It has a conflict with its base." in printed
-    assert "Changes are requested." not in printed
+    assert "an open request for changes" not in printed
 
     harness.act(acts.Push("anna", WAZAA, 60, rebase=True))
     deliver(harness, repair, "DECISION: Cents\nDECISION: Euros")

@@ -102,7 +102,7 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
     assert printed.startswith(f"\nWorth a look:\n  {second} ")
-    assert printed.count("Test passed: make\n") == page.count("✓ Tests passed") == 1
+    assert printed.count("Tests passed: `make`\n") == page.count("✓ Tests passed") == 1
     assert page.index("test_vat") < page.index("What Merge will do")
     assert "`test_shop.py`" in printed
     assert night.read_review().verdicts[0].item.name == second
@@ -129,7 +129,7 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
     assert night.list_verdicts() == ["nothing found"]
     for shown, more in ((printed, 10), (page, 10), (night.description, 50)):
         assert all(words in shown for words in ("test_vat", "test_tax", "test_clock", f"and {more} more"))
-        assert "apart from tests that fail on the base too" in shown
+        assert "apart from failures that the base has too" in shown
     assert "<b>test_vat" not in page + MarkdownIt().render(night.description)
     assert "✓ Tests passed" not in page
 
@@ -149,10 +149,8 @@ def test_only_the_command_with_old_failures_is_qualified_and_a_caveat_of_the_run
     show_review(to_plain(night.read_review()))
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
-    assert re.findall("Test passed: (.*)", printed) == ["mypy", "tsc"]
-    assert "No new failure: pytest (passed apart from tests that fail on the base too)" in printed
-    for shown in (page, night.description):
-        passed, _, excused = shown.partition("command passed")[2].partition("apart from tests that fail on the base")
+    for shown in (printed, page, night.description):
+        passed, _, excused = shown.partition("command passed")[2].partition("apart from failures that the base has")
         assert ("mypy" in passed, "pytest" in passed, "pytest" in excused) == (True, False, True)
     for shown in (printed, page, night.description):
         assert shown.count("another command checked nothing") == 1
@@ -235,13 +233,13 @@ def test_page_of_a_merge_and_reply_to_its_command_warn_of_weakened_tests():
 
 
 @pytest.mark.slow
-def test_findings_do_not_touch_a_merge_and_their_cost_is_only_for_writers():
+def test_objections_of_a_model_hold_no_merge_and_their_cost_is_only_for_writers():
     night = Night()
     night.push(
         replace(SOUND, review=ModelReview("judge", findings=(ReviewFinding("A stub."),), seconds=9, dollars=1.25))
     )
     assert night.list_verdicts() == ["worth a look"]
-    assert not night.is_merge_warned()
+    assert not night.ask(ListMerge(night.plan)).pulls[0].will_stop
     assert "1.25 USD" in Visitor(night, "anna").html(night.path)
     assert "1.25" not in str(Visitor(night, "tom").json(night.path)) + night.description
 

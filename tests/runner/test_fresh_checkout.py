@@ -37,7 +37,7 @@ async def test_work_that_passes_only_with_an_ignored_file_fails_if_the_base_pass
 async def test_work_is_published_with_a_caveat_if_tests_always_need_what_the_agent_installs(machine):
     assert await machine.run_once(IGNORED_HELPER, "test -e helper") == ["pull-request"]
 
-    assert "passed only in the agent’s workspace" in get_pull(machine).body
+    assert "pass only in the agent’s workspace" in get_pull(machine).body
 
 
 @pytest.mark.long

@@ -21,7 +21,14 @@ from bot.cli.output.formatting import (
     strip_punctuation,
     wants_json,
 )
-from bot.cli.plans.merge_summary import describe_shared_lines, describe_summary, format_pin_finding, offer_to_close_plan
+from bot.cli.plans.merge_summary import (
+    describe_shared_lines,
+    describe_summary,
+    format_item_names,
+    format_pin_finding,
+    offer_to_close_plan,
+)
+from bot.cli.plans.remarks import format_remarks
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
@@ -203,10 +210,9 @@ def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False)
 
 
 def _describe_notes(rows: Iterable[MergeListRow], label: str = "") -> Iterator[str]:
-    for group in group_repeated(rows, lambda row: (row.note, row.quote)):
-        names = ", ".join(row.item for row in group)
-        yield f"{label}{names}{': each' if len(group) > 1 else ''} {group[0].note}"
-        yield from (f"   > {line}" for line in group[0].quote.splitlines())
+    for group in group_repeated(rows, lambda row: (row.note, row.details)):
+        yield f"{label}{format_item_names([row.item for row in group])} {group[0].note}"
+        yield from format_remarks(group[0].details, indent=3)
 
 
 def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]:

@@ -15,6 +15,11 @@ from bot.text.equal_diffs import group_equal, group_repeated
 MAX_OPEN_ENTRIES_SHOWN = 10
 
 
+def format_item_names(names: Sequence[str]) -> str:
+    """Return the subject of a sentence about each of ``names``."""
+    return f"{', '.join(names)}: each" if names[1:] else names[0]
+
+
 def format_pin_finding(finding: PinFinding) -> str:
     return f"Warning: {finding.words}" if finding.is_warning else finding.words
 

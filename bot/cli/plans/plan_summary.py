@@ -31,7 +31,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.checks.rendering import TEXTS
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
-from bot.findings.of_commits import Verdict
+from bot.findings.kinds import Verdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record.draft import DraftPurpose
@@ -212,13 +212,10 @@ def _keep_only_doubts(review: Review) -> Review:
     covers_all = plan_review and not plan_review.is_outdated and len(plan_review.heads) >= len(review.pull_requests)
     if plan_review and covers_all and plan_review.status == "nothing-found":
         plan_review = None
-    # The running bot may know a pull request that is newer than this view of the ledger.
-    pulls = {pull.item for pull in review.pull_requests}
     has_all_comments = review.conversation.is_complete or not review.pull_requests
     return replace(
         review,
         verdicts=[replace(row, verdict=keep_doubts(row.verdict)) for row in review.verdicts],
         plan_review=plan_review,
-        outside_users=[users for users in review.outside_users if users.item in pulls],
         conversation=replace(review.conversation, is_complete=has_all_comments),
     )

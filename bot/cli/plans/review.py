@@ -4,16 +4,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, Language
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.plans.conversation import format_conversation
-from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_finding
-from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_remarks, format_review_cost
+from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_finding
+from bot.cli.plans.remarks import format_remarks
+from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_review_cost
 from bot.features.oversight.review.builder import describe_review
-from bot.features.oversight.review.conversation import describe_conversation
 from bot.features.oversight.review.data import (
     DeliveryReview,
     IssueReview,
@@ -22,16 +22,23 @@ from bot.features.oversight.review.data import (
     PassConditions,
     PullReview,
     Review,
+    ReviewWarning,
     UnchangedIssue,
 )
 from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
 from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks
 from bot.features.pulls.merging.comments.report import CommentReport
+from bot.features.pulls.merging.findings.listing import foresee_scope
+from bot.features.pulls.merging.observed_findings import list_comment_findings
 from bot.features.pulls.merging.operations import CHECKS_OPERATION
+from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
-from bot.findings.of_commits import Verdict
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind, Verdict
+from bot.findings.remark import Remark
+from bot.findings.wording import word_finding
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
@@ -39,9 +46,10 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
-from bot.text.equal_diffs import group_equal
+from bot.text.equal_diffs import group_equal, group_repeated
 
 CHECKS_TIMEOUT_SECONDS = 15
+_KINDS_OF_WISHES = (FindingKind.WISH_WITH_PLANNER, FindingKind.WISH_PROPOSED, FindingKind.WISH_UNANSWERED)
 
 
 def fetch_current_review(
@@ -61,9 +69,10 @@ def fetch_current_review(
         return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
     summaries = dict(zip(pulls, judged.summaries, strict=True))
     prediction = from_plain(MergePrediction, judged.prediction) if judged.prediction else None
-    review = describe(prediction)
-    if judged.comments is not None:
-        review.conversation = describe_conversation(item, from_plain(CommentReport, judged.comments), audience)
+    comments = None if judged.comments is None else from_plain(CommentReport, judged.comments)
+    observed = list_comment_findings(comments) if comments else ()
+    scope = foresee_scope(item, prediction or predict_from_state(item, audience), audience, observed, comments)
+    review = describe(prediction, scope=scope)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
     moved = {row.item for row in review.pull_requests if row.checks.judged_head not in (None, row.head)}
@@ -88,8 +97,7 @@ def show_review(document: object) -> None:
 def describe_doubts(review: Review) -> Iterator[str]:
     for harm in review.harmed_branches:
         yield f"\n{harm}"
-    for users in review.outside_users:
-        yield f"\nWarning: {users.item.name} {users.words}"
+    yield from _describe_warnings(review)
     yield from format_conversation(review.conversation)
     for wish in review.wishes:
         yield f"\nA wish of {wish.by}: {' '.join(wish.text.split())}\n  {wish.outcome}"
@@ -102,13 +110,27 @@ def describe_doubts(review: Review) -> Iterator[str]:
         yield "\nDecisions to review, in the agents' own words:"
     for decision in review.decisions:
         yield f"  {decision.item.name} > {decision.agent_decision}"
-    if review.unchanged:
-        yield "\nNo change needed, say the agents. Confirm each before you merge:"
-    for issue in review.unchanged:
-        yield "\n".join(_describe_unchanged_issue(issue))
     yield from _describe_verdicts(review, Verdict.NOT_CHECKED)
-    if not review.conversation.is_complete:
+    names_unread_threads = any(warning.kind is FindingKind.UNREAD_COMMENTS for warning in review.warnings)
+    if not (review.conversation.is_complete or names_unread_threads):
         yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
+
+
+def _has_own_section(warning: ReviewWarning, review: Review) -> bool:
+    """Return whether the review says more of ``warning`` among its verdicts, its wishes or its missing work."""
+    if warning.kind in _KINDS_OF_WISHES:
+        return warning.item == review.item
+    return warning.is_in_verdict or warning.kind in (FindingKind.MISSING, FindingKind.MANUAL_STEP)
+
+
+def _describe_warnings(review: Review) -> Iterator[str]:
+    shown = (warning for warning in review.warnings if not _has_own_section(warning, review))
+    for group in group_repeated(shown, lambda row: (row.words, row.url, row.details)):
+        warning = group[0]
+        lines = [f"\nWarning: {format_item_names([row.item.name for row in group])} {warning.words}"]
+        lines += format_remarks(warning.details, indent=2)
+        lines += [f"  {warning.url}"] if warning.url else []
+        yield "\n".join(lines)
 
 
 def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
@@ -154,14 +176,6 @@ def _show_work_left_out(review: Review) -> None:
         print_safe_text(f"\nCheckboxes outside the total: {review.uncounted_ticked} of {review.uncounted} ticked")
 
 
-def _describe_unchanged_issue(issue: UnchangedIssue) -> Iterator[str]:
-    yield f"  {_format_item(issue.item)}"
-    for line in issue.agent_reason.splitlines():
-        yield f"    > {line}"
-    command = f'ecos answer "{issue.item.name}"'
-    yield f"    `{command} --confirm` closes it. `{command} TEXT` gives it back to an agent."
-
-
 def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
     first = pulls[0].item
     yield f"The same diff in {len(pulls)} pull requests: {', '.join(pull.item.name for pull in pulls)}"
@@ -205,7 +219,7 @@ def _describe_checks_and_state(pull: PullReview) -> Iterator[str]:
 
 
 def describe_pull_state(pull: PullReview) -> Iterator[str]:
-    """Yield the lines on its merge, its pins, and what is unfinished about it."""
+    """Yield the lines on its merge, its pins, and its commits."""
     if pull.merge:
         yield f"  {_describe_merge(pull.merge, pull.item.name)}"
     if pull.pins and not (pull.merge and pull.merge.words in pull.pins.words):
@@ -218,12 +232,8 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
         repository = pull.item.url.rsplit("/", 2)[0]
         address = f"{repository}/pull/{pull.item.number}/commits"
         yield f"  It has commits that no runner tested. Read them: {address}"
-    if pull.changes_requested:
-        yield "  Changes are requested."
     if pull.has_conflict:
         yield "  It has a conflict with its base."
-    if pull.needs_retest:
-        yield "  It is to be tested again, since what it builds on has changed or its moved pins have failed."
 
 
 def _describe_issue(issue: IssueReview) -> Iterator[str]:
@@ -248,6 +258,8 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
     shown = (row.tested for issue in pull.issues for row in issue.deliveries)
     if pull.head and head_tested and any(tested and tested.siblings != head_tested.siblings for tested in shown):
         yield f"  The test command last ran on the head {pull.head[:SHORT_SHA_LENGTH]}."
+        if head_tested.only_in_workspace:
+            yield f"      {word_finding(Finding(FindingKind.ONLY_IN_WORKSPACE), Language.ENGLISH).words}"
         yield from _describe_test_conditions(head_tested)
 
 
@@ -294,23 +306,12 @@ def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:
         yield f"      {format_review_cost(review.seconds, review.dollars)}"
 
 
-def _describe_test_commands(delivery: DeliveryReview) -> list[str]:
-    """Return a line for each command that has checked something. What holds for the whole run is said once."""
-    lines = [f"      Test passed: {command}" for command in delivery.tests_passed]
-    lines += (
-        f"      No new failure: {command} (passed apart from tests that fail on the base too)"
-        for command in delivery.tests_with_old_failures
-    )
-    if not (lines and delivery.tests_caveat):
-        return lines
-    if len(lines) == 1 and delivery.tests_passed:
-        return [f"{lines[0]} ({delivery.tests_caveat})"]
-    return [*lines, f"      {delivery.tests_caveat.capitalize()}."]
+def _describe_test_commands(delivery: DeliveryReview) -> Iterator[str]:
+    for results in delivery.results:
+        yield from format_remarks([Remark(results.words, results.commands)], indent=6)
 
 
 def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:
-    if tested.only_in_workspace:
-        yield "      Tested only in the agent's workspace: the base fails in a fresh checkout too."
     for sibling in tested.siblings:
         role = f"in place of {sibling.stands_in_for}" if sibling.stands_in_for else "beside it"
         yield f"      With {sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]} {role}"

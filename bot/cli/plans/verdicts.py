@@ -1,12 +1,11 @@
-"""Formats verdicts and a model's reviews for the terminal. Foreign text never begins a line."""
+"""Formats verdicts and a model's reviews for the terminal."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from bot.basics.vocabulary import Language
+from bot.cli.plans.remarks import format_remarks
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
-from bot.findings.wording import Remark, WordedVerdict, word_findings, word_unshown_names
-from bot.record.proof import MAX_PROOF_TEXT_CHARS
-from bot.text.escape import quote_as_code
+from bot.findings.wording import WordedVerdict, word_objections
 
 
 def format_reasons(verdict: WordedVerdict) -> Iterator[str]:
@@ -17,7 +16,7 @@ def format_reasons(verdict: WordedVerdict) -> Iterator[str]:
 
 def format_plan_review(review: PlanReviewReport) -> Iterator[str]:
     yield review.words
-    yield from format_remarks(word_findings(review.findings, Language.ENGLISH), indent=2)
+    yield from format_remarks(word_objections(review.findings, Language.ENGLISH), indent=2)
     if review.seconds:
         yield f"  {format_review_cost(review.seconds, review.dollars)}"
 
@@ -25,13 +24,3 @@ def format_plan_review(review: PlanReviewReport) -> Iterator[str]:
 def format_review_cost(seconds: float, dollars: float | None) -> str:
     cost = "" if dollars is None else f" and cost ${dollars:.2f}"
     return f"The review took {seconds:.0f} s{cost}."
-
-
-def format_remarks(remarks: Iterable[Remark], *, indent: int) -> Iterator[str]:
-    margin = " " * indent
-    for remark in remarks:
-        names = ", ".join(quote_as_code(name, MAX_PROOF_TEXT_CHARS) for name in remark.names)
-        more = word_unshown_names(remark, len(remark.names), Language.ENGLISH)
-        yield f"{margin}{remark.words} {names} {more}".rstrip()
-        for line in remark.quote.splitlines():
-            yield f"{margin}> {line}"

@@ -28,7 +28,7 @@ from bot.features.oversight.review.data import Review
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
 from bot.features.pulls.merging.operations import CLOSE_OPERATION, LIST_OPERATION, REQUEST_OPERATION
-from bot.findings.of_commits import Verdict
+from bot.findings.kinds import Verdict
 from bot.lab.runs.lab import PROFILE
 from bot.orchestrator.say.audience import Audience
 from bot.runner.agents.profiles import load_profile

@@ -3,13 +3,15 @@
 import asyncio
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import TypedDict
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import FOREVER, IssueId, Permission
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
-from bot.dashboard.review.proofs import list_readable_pin_repos
+from bot.dashboard.review.proofs import list_readable_pin_repos, select_readable_repos
 from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
@@ -28,6 +30,7 @@ from bot.features.pulls.merging.tools.service import (
     fetch_judged_listing,
     request_merge,
 )
+from bot.record.proof import clean_record
 
 POLICY_POLL_ATTEMPTS = 50
 """How often a form checks whether the bot has read the changed policy."""
@@ -78,7 +81,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     send = choose_sender(item, audience, request.parts.calls.ports)
     may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     listing = MergeListing({}, ())
-    readable = await list_readable_pin_repos(find_parts(item, audience, FOREVER), viewer)
+    parts = find_parts(item, audience, FOREVER)
+    readable = await list_readable_pin_repos(parts, viewer)
+    readable |= await select_readable_repos({part.repo for part in parts}, viewer)
     described = describe_merge(item, listing, audience, language, readable=readable)
     if may_write and not described.is_running:
         listing, prediction = await fetch_judged_listing(item, audience, send, requester=viewer.user)
@@ -103,7 +108,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "unreviewed": unreviewed,
         "unsent_remarks": unsent,
         "left_out": described.left_out,
-        "warnings": described.warnings,
+        "warnings": [
+            replace(row, details=clean_record(row.details, reveal_hidden_characters)) for row in described.warnings
+        ],
         "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,
         "progress": described.request,

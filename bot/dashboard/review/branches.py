@@ -16,10 +16,10 @@ from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffF
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.progress import ReadingProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
-from bot.features.oversight.review.issue_review import describe_verdict
 from bot.features.pulls.merging.arguments import CheckSummary
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
-from bot.findings.stored_commits import has_untested_commits
+from bot.findings.stored import has_untested_commits, list_issue_findings
+from bot.findings.wording import word_verdict
 from bot.github.files.comparison import ComparedCommit
 from bot.system.tasks import wait_for
 from bot.text.issue_commits import BranchCommit, find_cancelling_commits
@@ -192,13 +192,8 @@ def _renew_verdicts(row: PullRow, pull: IssueId, head: str, viewer: Viewer) -> N
     audience = viewer.audience
     row.has_untested_commits = has_untested_commits(pull, head, audience.state)
     for issue in row.issues:
-        issue.verdict = describe_verdict(
-            find_named_item(issue.item, viewer),
-            pull,
-            audience,
-            audience.state.policy.language,
-            has_untested_commits=row.has_untested_commits,
-        )
+        findings = list_issue_findings(find_named_item(issue.item, viewer), pull, audience.state, audience.words, head)
+        issue.verdict = word_verdict(findings, audience.state.policy.language)
 
 
 def fill_commit_row(commit_row: CommitRow, commit: ComparedCommit) -> None:

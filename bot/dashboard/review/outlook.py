@@ -1,4 +1,4 @@
-"""Sums up the prediction of a merge as the answer to "can I merge?". No model's verdict has a part in it."""
+"""Sums up the prediction of a merge as the answer to "can I merge?"."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -11,19 +11,16 @@ from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
-from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.data import NamedItem, ReviewWarning
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat
-from bot.features.pulls.merging.listing import MergeListing
-from bot.features.pulls.merging.outside.texts import describe_outside_users
-from bot.features.pulls.merging.prediction import foresee_outside_users, list_caveats_from_state, predict_from_state
+from bot.features.pulls.merging.listing import MergeListing, judge_completion
+from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import LeftOut, MergePrediction
 from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.texts import explain_caveat, explain_omission
+from bot.features.pulls.merging.texts import explain_omission
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
-from bot.orchestrator.inputs.reruns import needs_person_to_rerun
+from bot.findings.kinds import FindingKind
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.ci_runs import list_failed_head_runs
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.model import State
 from bot.system.tasks import wait_for
@@ -33,11 +30,6 @@ LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""
 _NO_DIFF_TEXT = message(
     "is shown without its diff, which GitHub did not give. Load this page again, or read it there and run `ecos merge`."
-)
-_NEW_SOURCE_TEXT = message("gets packages from a new source when its pins move. See “What Merge will do”.")
-_RERUN_TEXT = message(
-    "has a check that failed without its dependency, and ecos may not run it again. "
-    "Once that is merged, press Re-run on GitHub."
 )
 
 
@@ -65,6 +57,8 @@ class MergeNotice:
     item: NamedItem
     words: str
     """The rest of a sentence that begins with the item's name."""
+    is_in_verdict: bool = False
+    """Whether the review gives it as the reason for a verdict, or for the result of the plan's review."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -108,63 +102,36 @@ def describe_outlook(
     judged: JudgedListing | None,
     audience: Audience,
     *,
+    warnings: Sequence[ReviewWarning],
     has_unread_pull: bool,
 ) -> MergeOutlook:
     """Sum up a merge of ``item``, whose review has ``rows``. Without GitHub's answer, use what ecos has read."""
     if judged:
         listing, prediction = judged
-        caveats = listing.caveats
         is_merged = listing.is_merged
     else:
         prediction = predict_from_state(item, audience)
-        caveats, is_merged = list_caveats_from_state(item, prediction, audience)
+        _, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
-    caveats = tuple(caveat for caveat in caveats if audience.can_see_item(caveat.item))
     stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]
-    warnings = _list_warnings(listed, caveats, audience) if listed else []
+    notices = [MergeNotice(row.item, row.words, row.is_in_verdict) for row in warnings] if listed else []
+    notices += (MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff)
     if has_unread_pull or (judged and _has_unshown_head(listing, rows)):
         answer = MergeAnswer.INCOMPLETE
     elif is_merged:
         answer = MergeAnswer.MERGED
     else:
-        answer = _choose_answer(prediction, listed, audience.state, has_warnings=bool(warnings))
+        answer = _choose_answer(prediction, listed, audience.state, has_warnings=bool(notices))
     return MergeOutlook(
         answer=answer,
         taken=[row.item for pull, row in listed.items() if not prediction.will_stop(pull)],
         can_be_requested=bool(listed),
         obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
-        warnings=warnings,
-        missing_issues=sum(caveat.why is CaveatKind.MISSING for caveat in caveats),
+        warnings=notices,
+        missing_issues=sum(row.kind in (FindingKind.MISSING, FindingKind.NO_CHANGE) for row in warnings),
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
-
-
-def _list_warnings(
-    listed: Mapping[IssueId, PullRow], caveats: Sequence[MergeCaveat], audience: Audience
-) -> list[MergeNotice]:
-    without_diff = (row for row in listed.values() if row.may_read_code and row.diff is None)
-    to_rerun = (row for pull, row in listed.items() if _needs_rerun_by_hand(pull, row, audience.state))
-    with_new_source = (
-        row for row in listed.values() if row.pins and any(change.has_new_source for change in row.pins.changes)
-    )
-    outside = describe_outside_users(
-        foresee_outside_users([*listed], audience), audience, audience.state.policy.language
-    )
-    return [
-        *(MergeNotice(row.item, _NEW_SOURCE_TEXT) for row in with_new_source),
-        *(MergeNotice(listed[pull].item, str(words)) for pull, words in outside.items()),
-        *(MergeNotice(row.item, _NO_DIFF_TEXT) for row in without_diff),
-        *(_describe_caveat(caveat, audience) for caveat in caveats),
-        *(MergeNotice(row.item, _RERUN_TEXT) for row in to_rerun),
-    ]
-
-
-def _needs_rerun_by_hand(pull: IssueId, row: PullRow, state: State) -> bool:
-    # The commit that moves a pin starts CI by itself.
-    if row.pins or not row.checks.awaits_rerun:
-        return False
-    return any(needs_person_to_rerun(pull, run, state) for run in list_failed_head_runs(pull, state))
 
 
 def _choose_answer(
@@ -200,11 +167,6 @@ def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, 
 def _awaits_checks(row: PullRow) -> bool:
     """Return whether the checks are unknown, or lack a usual one, for which the page's prediction does not ask."""
     return row.checks.judged_head is None or bool(row.checks.skipped or row.checks.missing)
-
-
-def _describe_caveat(caveat: MergeCaveat, audience: Audience) -> MergeNotice:
-    words = explain_caveat(caveat, audience, audience.state.policy.language, in_review=True)
-    return MergeNotice(name_item(caveat.item, audience), words)
 
 
 def _describe_omission(omission: LeftOut, audience: Audience) -> MergeNotice:

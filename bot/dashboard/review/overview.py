@@ -49,7 +49,7 @@ async def build_overview(
     needless = {issue.item for issue in review.needed_no_change}
     work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
-        merge=describe_outlook(plan, rows, judged, audience, has_unread_pull=has_unread_pull),
+        merge=describe_outlook(plan, rows, judged, audience, warnings=review.warnings, has_unread_pull=has_unread_pull),
         headline=stage.headline if stage else "",
         verdict_groups=group_verdicts(row for row in review.verdicts if row.item not in review.dropped),
         finished=[item for item in done if item not in needless],

@@ -12,7 +12,13 @@ from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import Overview, build_overview
-from bot.dashboard.review.proofs import fit_plan_review, fit_proofs, list_readable_pin_repos, may_read_code
+from bot.dashboard.review.proofs import (
+    fit_plan_review,
+    fit_proofs,
+    fit_warnings,
+    list_readable_pin_repos,
+    may_read_code,
+)
 from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
@@ -21,11 +27,11 @@ from bot.dashboard.review.workflows import WaitingWorkflows, describe_waiting_wo
 from bot.dashboard.translation import message
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.review.builder import describe_review
-from bot.features.oversight.review.conversation import describe_conversation
 from bot.features.oversight.review.data import Review, UnchangedIssue
 from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import list_verdicts
 from bot.features.oversight.review.pin_review import describe_pins
+from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.trial_texts import (
     PinReader,
@@ -71,14 +77,17 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     plan = viewer.find_item(**request.path)
     parts = request.parts
     judged = await try_fetch_listing(plan, viewer, parts)
+    audience = viewer.audience
     if judged:
         listing, prediction = judged
         for pull, remote in listing.pulls.items():
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
-        review = describe_review(plan, viewer.audience, viewer.audience.state.policy.language, viewer.live, prediction)
-        review.conversation = describe_conversation(plan, listing.comments, viewer.audience)
+        scope = MergeScope(pin_known_pulls(prediction.listed, audience), listing.observed, listing.comments)
+        review = describe_review(plan, audience, audience.state.policy.language, viewer.live, prediction, scope=scope)
     else:
+        scope = foresee_scope(plan, predict_from_state(plan, audience), audience)
         review = await load_review(plan, viewer, parts)
+    review.warnings = await fit_warnings(plan, list_warnings(scope, audience), viewer)
     rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
     stored_heads = _list_heads(review)
     review.pull_requests = [*rows.values()]

@@ -1,6 +1,6 @@
 """Fits verdicts and proofs to the viewer. They may quote code, and costs are only for those who may write."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId, Visibility
@@ -8,10 +8,13 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Viewer
 from bot.dashboard.review.rows import PullRow
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
+from bot.features.oversight.review.builder import describe_warnings
+from bot.features.oversight.review.data import ReviewWarning
 from bot.features.pulls.merging.trial_texts import (
     list_pin_repos,
 )
-from bot.findings.wording import Remark
+from bot.findings.finding import Finding
+from bot.findings.remark import Remark
 from bot.record.proof import clean_proof, clean_record
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 
@@ -26,7 +29,20 @@ async def may_read_code(repo: RepoId, viewer: Viewer) -> bool:
 async def list_readable_pin_repos(pulls: Iterable[IssueId], viewer: Viewer) -> set[RepoId]:
     """List the repositories that the pins of ``pulls`` concern, and whose code the viewer may read."""
     repos = {repo for pull in pulls for repo in list_pin_repos(pull, viewer.audience.state)}
+    return await select_readable_repos(repos, viewer)
+
+
+async def select_readable_repos(repos: set[RepoId], viewer: Viewer) -> set[RepoId]:
     return {repo for repo in sorted(repos & viewer.sees) if await may_read_code(repo, viewer)}
+
+
+async def fit_warnings(plan: IssueId, warnings: Sequence[Finding], viewer: Viewer) -> list[ReviewWarning]:
+    """Word ``warnings`` with the evidence that the viewer may see, and reveal the hidden characters in that."""
+    audience = viewer.audience
+    repos = {repo for warning in warnings if warning.item for repo in (warning.item.repo, *warning.sources)}
+    readable = await select_readable_repos(repos, viewer)
+    worded = describe_warnings(plan, warnings, audience, audience.state.policy.language, readable)
+    return [replace(row, details=clean_record(row.details, reveal_hidden_characters)) for row in worded]
 
 
 def fit_proofs(row: PullRow) -> None:

@@ -15,7 +15,7 @@ from bot.dashboard.submitting import format_item_path
 from bot.features.agents.runs.repair_triggers import build_request_trigger, list_repair_triggers
 from bot.features.oversight.review.issue_review import read_text
 from bot.features.pulls.merging.comments.report import CommentReport
-from bot.findings.of_commits import VerdictCause
+from bot.findings.kinds import FindingKind
 from bot.github.own.seal import find_seal
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
@@ -97,7 +97,7 @@ class StoryTeller:
             ],
             reviewed_commit=commit,
             is_review_outdated=any(
-                reason.cause in (VerdictCause.REVIEW_OUTDATED, VerdictCause.UNTESTED_COMMITS)
+                reason.cause in (FindingKind.REVIEW_OUTDATED, FindingKind.UNTESTED_COMMITS)
                 for reason in issue_row.verdict.reasons
             ),
             questions=[self._describe_question(question) for question in QUESTIONS.of(state).get(issue, ())],

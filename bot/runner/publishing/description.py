@@ -10,22 +10,15 @@ from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
+from bot.findings.command_results import (
+    CommandResults,
+    word_command_results,
+)
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.kinds import Verdict, Weight
 from bot.findings.markdown import render_remarks
-from bot.findings.of_commits import (
-    JudgedCommit,
-    Verdict,
-    add_commit,
-    get_unpublished_changes,
-    judge_issue,
-    split_checking_commands,
-)
-from bot.findings.wording import (
-    WordedVerdict,
-    word_review,
-    word_test_caveat,
-    word_test_facts,
-    word_verdict,
-)
+from bot.findings.of_commits import add_commit, get_unpublished_changes, list_commit_findings
+from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
@@ -94,7 +87,7 @@ def get_earlier_unpublished(job: RunnerJob) -> tuple[UnpublishedChange, ...]:
 
 def _list_doubts(job: RunnerJob, commits: Sequence[JudgedCommit]) -> set[str]:
     reasons = _judge_commits(job, job.number, commits).reasons
-    return {reason.words for reason in reasons if reason.cause.verdict is Verdict.WORTH_A_LOOK}
+    return {reason.words for reason in reasons if reason.cause.weight is Weight.DOUBT}
 
 
 def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVerdict]:
@@ -142,8 +135,8 @@ def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
 
 
 def _judge_commits(job: RunnerJob, issue: int, commits: Sequence[JudgedCommit]) -> WordedVerdict:
-    verdict = judge_issue([row for row in commits if row.issue == issue])
-    return word_verdict(verdict, Language(job.language))
+    findings = list_commit_findings([row for row in commits if row.issue == issue])
+    return word_verdict(findings, Language(job.language))
 
 
 def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
@@ -179,7 +172,6 @@ def render_pull_description(job: RunnerJob, report: Report, issue: str = "", tem
     length = MAX_PART_LENGTH
     while True:
         description = _join_blocks(
-            texts.broke_off() if report.broke_off else "",
             _render_report(job, report, texts.written_by(profile=report.profile, is_script=report.is_script), length),
             _render_criteria(job, issue, length),
             _render_pull_template(template, ending, length),
@@ -272,7 +264,6 @@ def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: in
     texts = _get_texts(job)
     return _join_blocks(
         _render_section_heading(job),
-        texts.broke_off() if report.broke_off else "",
         _render_report(job, report, texts.section_by(profile=report.profile, is_script=report.is_script), length),
         _render_criteria(job, issue, length),
         texts.issue_heading(),
@@ -293,10 +284,7 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
     decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
-    caveat = word_test_caveat(commits, language)
-    passed = texts.tests_passed_but(commit=report.commit[:7], caveat=caveat) if caveat else texts.tests_passed()
-    passing, with_old_failures = split_checking_commands(report.tests, commits[-1])
-    excused = texts.tests_with_old_failures(commit=report.commit[:7], caveat="" if passing else caveat)
+    results = word_command_results(report.tests, commits, language)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
     summary = _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary()
     return _join_blocks(
@@ -306,15 +294,16 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
         render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
         _render_quote(texts.decisions(), decisions, length),
         texts.tests_heading(),
-        _render_code_list(passed, passing, length),
-        _render_code_list(excused, with_old_failures, length // 2),
-        _render_code_list(texts.tests_unchecked(), commits[-1].comparison.unchecked_commands, length // 4),
-        "" if report.tests else texts.no_tests(),
+        *(_render_command_results(row, length // len(results)) for row in results),
         render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
-        texts.only_in_workspace() if report.only_in_workspace else "",
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
     )
+
+
+def _render_command_results(results: CommandResults, length: int) -> str:
+    words = results.words if results.is_green or not results.commands else f"**{results.words}**"
+    return _render_code_list(words, results.commands, length) or words
 
 
 def _render_criteria(job: RunnerJob, issue: str, length: int) -> str:

@@ -11,7 +11,7 @@ import msgspec
 from bot.basics import frozen
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.findings.of_commits import Verdict
+from bot.findings.kinds import Verdict
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once

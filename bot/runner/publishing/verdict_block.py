@@ -1,9 +1,9 @@
 """Renders an issue's verdict for its pull request, and replaces the one that a description has."""
 
 from bot.basics.vocabulary import Language
+from bot.findings.kinds import Verdict
 from bot.findings.markdown import MAX_VERDICT_CHARS, render_reasons
 from bot.findings.marks import enclose_verdict, find_unedited_verdict
-from bot.findings.of_commits import Verdict
 from bot.findings.wording import WordedVerdict
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 from bot.text.templates import MessageTemplates

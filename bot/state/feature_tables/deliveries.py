@@ -97,23 +97,5 @@ def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
     }
 
 
-def has_ignored_failures(pull: IssueId, state: State) -> bool:
-    """Return whether the test command ignored failed tests on the last commit of an issue in ``pull``."""
-    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.ignores_failures}
-    return any(last.ignores_failures for issue in issues for last in list_standing_deliveries(issue, pull, state)[-1:])
-
-
-def has_uncovered_work(pull: IssueId, state: State) -> bool:
-    """Return whether the work on an issue in ``pull`` changes a project that no test command covers."""
-    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.has_uncovered_folders}
-    return any(row.has_uncovered_folders for issue in issues for row in list_standing_deliveries(issue, pull, state))
-
-
-def has_unpublished_work(pull: IssueId, state: State) -> bool:
-    """Return whether the last commit of an issue in ``pull`` lacks a part of what its agents have changed."""
-    issues = {issue for issue, row in list_pull_deliveries(pull, state) if row.lacks_work}
-    return any(last.lacks_work for issue in issues for last in list_standing_deliveries(issue, pull, state)[-1:])
-
-
 def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
     return [*_get_deliveries_by_pull(state).get(pull, ())]

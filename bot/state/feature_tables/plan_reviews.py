@@ -1,6 +1,6 @@
 """The table of the reviews that hold all pull requests of a joint run against its plan.
 
-``features/agents/runs`` writes the table. No decision about a merge may read it.
+``features/agents/runs`` writes the table. A merge warns of objections, and is never held by them.
 """
 
 from enum import StrEnum

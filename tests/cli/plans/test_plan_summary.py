@@ -78,8 +78,8 @@ def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(run_p
     assert summary.count("Sound") == 1
     assert "test_vat" in summary
     assert "what ecos has read so far" in summary
-    assert "Test passed" not in summary
-    assert "Test passed" in run_plan(night, "--all")
+    assert "Tests passed" not in summary
+    assert "Tests passed" in run_plan(night, "--all")
     assert json.loads(run_plan(night, "--json")).keys() == {"ok", "message", "review"}
 
     night.end_checks("failure")

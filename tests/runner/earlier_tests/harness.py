@@ -4,7 +4,7 @@ import shlex
 import sys
 
 from bot.basics.vocabulary import RepoName
-from bot.findings.stored_commits import read_proof
+from bot.findings.stored import read_proof
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES

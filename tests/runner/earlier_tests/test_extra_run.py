@@ -4,7 +4,9 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
-from bot.findings.of_commits import JudgedCommit, judge_issue
+from bot.findings.finding import decide_verdict
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import list_commit_findings
 from bot.findings.wording import word_verdict
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.record.proof import SuiteCounts
@@ -216,8 +218,8 @@ async def test_earlier_tests_need_not_cover_new_code(machine, message, files, ou
 async def test_ignored_failure_is_found_without_counts(machine):
     await publish(machine, write_tests(price=1, tax=2, fee=3), f"{UNITTEST}; {UNITTEST} || true")
 
-    verdict = judge_issue([JudgedCommit(1, "", read_last_proof(machine))])
-    assert verdict.reasons[0].cause == "failures-ignored"
+    findings = list_commit_findings([JudgedCommit(1, "", read_last_proof(machine))])
+    assert findings[0].kind == "failures-ignored"
 
 
 @long
@@ -264,7 +266,7 @@ async def test_skip_beside_a_new_test_file_is_flagged_only_in_an_earlier_test(ma
 
     await publish(machine, files)
 
-    assert judge_issue([JudgedCommit(1, "", read_last_proof(machine))]).verdict == verdict
+    assert decide_verdict(list_commit_findings([JudgedCommit(1, "", read_last_proof(machine))])) == verdict
 
 
 @long
@@ -300,7 +302,7 @@ async def test_verdict_shows_a_corrected_expectation_with_the_agents_reason(mach
 
     await publish(machine, write_tests(price=1, tax=2), summary="CHANGED TESTS: The tax has always been 2.")
 
-    verdict = word_verdict(judge_issue([JudgedCommit(1, "abc", read_last_proof(machine))]), Language.ENGLISH)
+    verdict = word_verdict(list_commit_findings([JudgedCommit(1, "abc", read_last_proof(machine))]), Language.ENGLISH)
     reason = verdict.reasons[0]
     failed, changed, *_, explained = reason.details
     assert (verdict.result, reason.words.partition(".")[0]) == (

@@ -8,7 +8,8 @@ from dataclasses import replace
 import pytest
 
 from bot.features.agents.runs.operations import DROP
-from bot.findings.of_commits import JudgedCommit, judge_issue
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import list_commit_findings
 from bot.record.proof import SuiteCounts
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore
@@ -213,7 +214,7 @@ async def test_new_test_does_not_hide_that_the_code_makes_an_earlier_one_skip(ma
     await publish(machine, write_code(price=1, tax=0) | more_tests)
 
     commit = JudgedCommit(1, "a" * 40, read_last_proof(machine))
-    assert judge_issue([commit]).reasons[0].cause == "fewer-tests"
+    assert list_commit_findings([commit])[0].kind == "fewer-tests"
 
 
 @long

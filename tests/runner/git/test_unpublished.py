@@ -5,7 +5,10 @@ import json
 import pytest
 
 from bot.basics.vocabulary import IssueRef, Language, RepoName
-from bot.findings.of_commits import JudgedCommit, Verdict, judge_issue
+from bot.findings.finding import decide_verdict
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.kinds import Verdict
+from bot.findings.of_commits import list_commit_findings
 from bot.findings.wording import word_unpublished
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, UnpublishedChange
 from bot.record.proof import UnpublishedReason as Why
@@ -49,7 +52,12 @@ async def collect_reasons(work, earlier=()):
 )
 def test_verdict_follows_the_newest_list_that_a_runner_has_sent(lists, verdict):
     check = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED)
-    assert judge_issue([JudgedCommit(1, "a", CommitProof(check, unpublished=row)) for row in lists]).verdict is verdict
+    assert (
+        decide_verdict(
+            list_commit_findings([JudgedCommit(1, "a", CommitProof(check, unpublished=row)) for row in lists])
+        )
+        is verdict
+    )
 
 
 @pytest.mark.parametrize("language", Language)

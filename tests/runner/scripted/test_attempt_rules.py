@@ -4,7 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from bot.findings.of_commits import JudgedCommit
+from bot.findings.judged_commit import JudgedCommit
 from bot.record.proof import (
     BaseComparison,
     CommitProof,

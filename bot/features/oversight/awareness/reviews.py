@@ -10,8 +10,9 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.features.oversight.awareness.open_work import OpenWork
-from bot.findings.of_commits import Verdict, judge_issue
-from bot.findings.stored_commits import list_judged_commits
+from bot.findings.finding import decide_verdict
+from bot.findings.kinds import Verdict
+from bot.findings.stored import list_issue_findings
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.claims import find_closing_pull
@@ -138,7 +139,7 @@ def count_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> int:
     """Count the issues of ``pulls`` whose verdict is "worth a look"."""
     state = audience.state
     verdicts = (
-        judge_issue(list_judged_commits(issue, pull, state, audience.words)).verdict
+        decide_verdict(list_issue_findings(issue, pull, state, audience.words))
         for pull in pulls
         for issue in list_issues_worked_on(pull, state, with_inferred=True)
         if issue in RUNNER_DELIVERIES.of(state) and audience.can_see_item(issue)

@@ -3,9 +3,9 @@
 The dashboard and ``ecos plan`` both show it. The functions are pure.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import IssueId, Language
+from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.agents.runs.plan_review.report import describe_plan_review
 from bot.features.agents.runs.texts import describe_awaited_push
 from bot.features.agents.runs.turns.finder import TurnFinder
@@ -23,6 +23,7 @@ from bot.features.oversight.review.data import (
     PinMove,
     PullReview,
     Review,
+    ReviewWarning,
     UnchangedIssue,
 )
 from bot.features.oversight.review.groups import name_equal_diffs
@@ -37,9 +38,17 @@ from bot.features.oversight.review.issue_review import (
 from bot.features.oversight.review.pin_review import describe_pins
 from bot.features.pulls.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.pulls.merging.check_summary import summarize_stored_checks
+from bot.features.pulls.merging.findings.listing import (
+    MergeScope,
+    UsersFinding,
+    find_pending_change,
+    foresee_scope,
+    list_warnings,
+)
+from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.harms import describe_harmful_landings
-from bot.features.pulls.merging.outside.texts import describe_outside_users, find_missing_issues
-from bot.features.pulls.merging.prediction import foresee_outside_users, predict_from_state
+from bot.features.pulls.merging.outside.texts import find_missing_issues
+from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
 from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
@@ -48,7 +57,9 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.features.pulls.merging.trial_texts import (
     PinReader,
 )
-from bot.findings.stored_commits import has_untested_commits, list_delivered_commits
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind
+from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep
@@ -73,17 +84,27 @@ from bot.work.texts import render_reason
 
 
 def describe_review(
-    plan: IssueId, audience: Audience, language: Language, live: LiveFacts, prediction: MergePrediction | None = None
+    plan: IssueId,
+    audience: Audience,
+    language: Language,
+    live: LiveFacts,
+    prediction: MergePrediction | None = None,
+    *,
+    scope: MergeScope | None = None,
 ) -> Review:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
 
-    Without a ``prediction`` from GitHub, the merge is judged from what ecos has read.
+    Without a ``prediction`` and a ``scope`` from GitHub, the merge is judged from what ecos has read.
     """
     prediction = prediction or predict_from_state(plan, audience)
+    scope = scope or foresee_scope(plan, prediction, audience)
     explained = explain_order(plan, prediction, audience, language)
     steps = (*explained.order.free, *explained.order.stopped)
     pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
     heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
+    warnings = list_warnings(scope, audience)
+    left_out = (pull for pull in heads if pull not in prediction.listed)
+    warnings += filter(None, (find_pending_change(pull, audience.state) for pull in left_out))
     covered = {*heads}
     covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     needless = describe_needless_issues(plan, audience)
@@ -108,11 +129,12 @@ def describe_review(
         pull_requests=pulls,
         equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls),
+        warnings=describe_warnings(plan, warnings, audience, language),
         wishes=describe_wishes(plan, audience, language),
         plan_review=describe_plan_review(plan, audience, language),
         harmed_branches=describe_harmful_landings(plan, audience, language),
-        outside_users=_list_outside_users(prediction.listed, audience, language),
-        conversation=describe_conversation(plan, None, audience),
+        outside_users=_list_outside_users(warnings, audience, language),
+        conversation=describe_conversation(plan, scope.comments, audience),
         decisions=_list_decisions(pulls),
         unchanged=[
             UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
@@ -137,15 +159,39 @@ def describe_review(
     )
 
 
-def _list_outside_users(listed: Sequence[IssueId], audience: Audience, language: Language) -> list[OutsideUsers]:
-    pulls = {pinned.pull: pinned for pinned in foresee_outside_users(listed, audience)}
+def describe_warnings(
+    plan: IssueId,
+    warnings: Sequence[Finding],
+    audience: Audience,
+    language: Language,
+    readable: Collection[RepoId] | None = None,
+) -> list[ReviewWarning]:
+    """Word ``warnings`` for the review of ``plan``. ``readable`` is that of ``word_warnings``."""
+    return [
+        ReviewWarning(
+            kind=warning.kind,
+            item=name_item(warning.item, audience),
+            url=audience.format_item_url(warning.item) + warning.anchor if warning.anchor else "",
+            words=warning.words,
+            details=warning.details,
+            is_in_verdict=bool(warning.verdict_words)
+            or (warning.kind is FindingKind.PLAN_REVIEWER_OBJECTS and warning.item == plan),
+        )
+        for warning in word_warnings(warnings, audience, language, readable)
+    ]
+
+
+def _list_outside_users(warnings: Sequence[Finding], audience: Audience, language: Language) -> list[OutsideUsers]:
+    """List the warnings about libraries' users again, each with the issues that a split could add."""
     repositories = audience.state.repositories
     rows = []
-    for pull, words in describe_outside_users(pulls.values(), audience, language).items():
-        missing = find_missing_issues(pulls[pull].outside_users, pull, audience)
+    for warning in warnings:
+        if not (isinstance(warning, UsersFinding) and (library := warning.library)):
+            continue
+        missing = find_missing_issues(library.outside_users, library.pull, audience)
         row = OutsideUsers(
-            item=name_item(pull, audience),
-            words=str(words),
+            item=name_item(library.pull, audience),
+            words=word_warnings([warning], audience, language)[0].words,
             plan=name_item(missing.plan, audience) if missing else None,
             without_issue=[str(repositories[repo].snapshot.name) for repo in missing.repos] if missing else [],
         )
@@ -205,7 +251,7 @@ def _describe_pull(
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
         repairable=takes_remarks(pull, state),
-        issues=[describe_issue(issue, pull, audience, language, has_untested_commits=is_untested) for issue in issues],
+        issues=[describe_issue(issue, pull, audience, language) for issue in issues],
     )
 
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.api.remarks import strip_repair_command
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import (
     Conversation,
@@ -12,17 +11,16 @@ from bot.features.oversight.review.data import (
     UnseenImage,
 )
 from bot.features.oversight.review.issue_review import name_item, read_text
+from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport, JudgedComment
 from bot.features.pulls.merging.comments.rule import ThreadKind
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.comments.threads import is_waiting_for_answer, list_threads
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import REMARK_REASONS
 from bot.record.comment import build_comment_anchor
-from bot.record.text import read_span
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
-from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
+from bot.text.hidden_text import strip_invisible_characters
 from bot.text.images import list_image_addresses
 
 
@@ -36,7 +34,7 @@ def describe_conversation(plan: IssueId, report: CommentReport | None, audience:
         is_complete=not (report.unread if report else threads),
         unanswered=describe_unanswered_comments(report, audience),
         answered_unchanged=[
-            _describe_reply(reply, pull, comments, audience)
+            _describe_reply(reply, pull, report, audience)
             for pull in pulls
             for reply in list_standing_replies(pull, audience.state)
             if audience.can_see_item(reply.issue)
@@ -73,19 +71,12 @@ def _describe_step(item: IssueId, audience: Audience) -> SendingStep:
 
 
 def _describe_reply(
-    reply: AgentReply, pull: IssueId, comments: Iterable[JudgedComment], audience: Audience
+    reply: AgentReply, pull: IssueId, report: CommentReport | None, audience: Audience
 ) -> UnchangedAnswer:
-    remarks = [
-        read_span(trigger.wish, audience.words) if trigger.wish else read_text(trigger.text, audience)
-        for trigger in reply.attempt.triggers
-        if trigger.reason in REMARK_REASONS
-    ]
-    remarks += (comment.text for comment in comments if reply.attempt.token in comment.first_read_by)
-    visible = (strip_repair_command(strip_hidden_text(remark).strip(), pull, audience.state) for remark in remarks)
     return UnchangedAnswer(
         item=name_item(reply.issue, audience),
         pull_request=name_item(pull, audience),
-        remarks=[*dict.fromkeys(filter(None, visible))],
+        remarks=list_answered_remarks(reply, pull, report, audience),
         agent_reply=strip_invisible_characters(read_text(reply.attempt.reply, audience)),
         command=format_sending_command(reply.issue if reply.issue.repo == pull.repo else pull, audience),
     )

@@ -12,7 +12,10 @@ from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.agents.runs.turns.texts import TurnDescription
 from bot.features.agents.split.wishes.texts import WishRow
 from bot.features.pulls.merging.arguments import CheckSummary, PinFinding
-from bot.findings.wording import Remark, WordedVerdict
+from bot.findings.command_results import CommandResults
+from bot.findings.kinds import FindingKind
+from bot.findings.remark import Remark
+from bot.findings.wording import WordedVerdict
 from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
@@ -58,6 +61,8 @@ class DeliveryReview:
     """The test commands in which only tests failed that fail on the base too."""
     tests_caveat: str
     """Why the run as a whole deserves no plain green mark, or empty if it does."""
+    results: list[CommandResults]
+    """The three fields above, in words."""
     tested: PassConditions | None
     repair: bool
     broke_off: bool
@@ -249,6 +254,21 @@ class OutsideUsers:
     """The repositories that a split of ``plan`` can add an issue for."""
 
 
+@frozen.dataclass(frozen=True, slots=True, kw_only=True)
+class ReviewWarning:
+    """A finding that a merge would warn of."""
+
+    kind: FindingKind
+    item: NamedItem
+    url: str
+    """The address of the comment that it is about, or empty."""
+    words: str
+    """The rest of a sentence that begins with the item's name."""
+    details: tuple[Remark, ...]
+    is_in_verdict: bool
+    """Whether the review gives it as the reason for a verdict, or for the result of the plan's review."""
+
+
 @dataclass(kw_only=True)
 class Review:
     """All that a person needs to review the pull requests of a plan, without the diffs."""
@@ -265,6 +285,7 @@ class Review:
     """The groups of pull requests with the same diff, the smallest first. None of them is worth a look."""
     verdicts: list[VerdictRow]
     """The most doubtful comes first."""
+    warnings: list[ReviewWarning]
     wishes: list[WishRow]
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]

@@ -7,8 +7,9 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import NamedItem, VerdictRow
 from bot.features.oversight.review.issue_review import name_item
-from bot.findings.of_commits import Verdict, judge_issue
-from bot.findings.stored_commits import list_judged_commits, read_proof
+from bot.findings.finding import decide_verdict
+from bot.findings.kinds import Verdict
+from bot.findings.stored import list_issue_findings, read_proof
 from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.branches import BRANCHES
@@ -48,8 +49,7 @@ def _find_digest(pull: IssueId, head: str, audience: Audience) -> str:
         return ""
     newest = dict(list_pull_deliveries(pull, state))
     for issue in newest:
-        commits = list_judged_commits(issue, pull, state, audience.words)
-        if judge_issue(commits, has_untested_commits=False).verdict is Verdict.WORTH_A_LOOK:
+        if decide_verdict(list_issue_findings(issue, pull, state, audience.words)) is Verdict.WORTH_A_LOOK:
             return ""
     proofs = (read_proof(delivery, audience.words) for delivery in newest.values() if delivery.commit == head)
     return next((proof.diff_digest for proof in proofs if proof), "")
@@ -63,7 +63,7 @@ def make_verdict_key(verdict: WordedVerdict, title: str) -> Hashable:
 
 
 def keep_doubts(verdict: WordedVerdict) -> WordedVerdict:
-    doubts = tuple(reason for reason in verdict.reasons if reason.cause.verdict is not Verdict.NOTHING_FOUND)
+    doubts = tuple(reason for reason in verdict.reasons if reason.cause.weight.verdict is not Verdict.NOTHING_FOUND)
     return replace(verdict, reasons=doubts)
 
 

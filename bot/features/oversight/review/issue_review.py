@@ -14,15 +14,11 @@ from bot.features.oversight.review.data import (
     UnchangedIssue,
     VerdictRow,
 )
-from bot.findings.of_commits import JudgedCommit, add_commit, judge_issue, split_checking_commands
-from bot.findings.stored_commits import list_judged_commits, read_judged_commit
-from bot.findings.wording import (
-    WordedVerdict,
-    word_review,
-    word_test_caveat,
-    word_test_facts,
-    word_verdict,
-)
+from bot.findings.command_results import split_checking_commands, word_command_results, word_test_limitation
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import add_commit
+from bot.findings.stored import list_issue_findings, read_judged_commit
+from bot.findings.wording import word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
@@ -33,9 +29,7 @@ from bot.text.criteria import list_criteria
 from bot.work.plan import find_contained_work
 
 
-def describe_issue(
-    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
-) -> IssueReview:
+def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: Language) -> IssueReview:
     state = audience.state
     item = name_item(issue, audience)
     body = read_text(state.items[issue].body, audience)
@@ -49,17 +43,10 @@ def describe_issue(
         rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
     return IssueReview(
         item=item,
-        verdict=describe_verdict(issue, pull, audience, language, has_untested_commits=has_untested_commits),
+        verdict=word_verdict(list_issue_findings(issue, pull, state, audience.words), language),
         criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
         deliveries=rows,
     )
-
-
-def describe_verdict(
-    issue: IssueId, pull: IssueId, audience: Audience, language: Language, *, has_untested_commits: bool
-) -> WordedVerdict:
-    commits = list_judged_commits(issue, pull, audience.state, audience.words)
-    return word_verdict(judge_issue(commits, has_untested_commits=has_untested_commits), language)
 
 
 def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
@@ -85,14 +72,16 @@ def _describe_delivery(
     """Describe ``delivery``, which is the last of ``commits``."""
     report = read_agent_report(read_text(delivery.summary, audience))
     judged = commits[-1]
-    passed, with_old_failures = split_checking_commands(read_text(delivery.tests, audience).splitlines(), judged)
+    commands = read_text(delivery.tests, audience).splitlines()
+    passed, with_old_failures = split_checking_commands(commands, judged)
     return DeliveryReview(
         commit=delivery.commit,
         agent_summary=report.summary,
         agent_decisions=list(report.decisions),
         tests_passed=passed,
         tests_with_old_failures=with_old_failures,
-        tests_caveat=word_test_caveat(commits, language),
+        tests_caveat=word_test_limitation(commits, language),
+        results=word_command_results(commands, commits, language),
         tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
         repair=delivery.is_repair,
         broke_off=delivery.broke_off,

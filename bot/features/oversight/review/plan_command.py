@@ -21,11 +21,13 @@ from bot.features.pulls.checks.rendering import (
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
 from bot.features.pulls.merging.check_waivers import find_requested_item
 from bot.features.pulls.merging.commands import make_read_round, make_thread_audience
+from bot.features.pulls.merging.findings.in_thread import render_warnings
+from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.listing import may_merge
-from bot.features.pulls.merging.prediction import fetch_thorough_prediction, foresee_outside_users, predict_from_state
+from bot.features.pulls.merging.prediction import fetch_thorough_prediction, predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order
-from bot.features.pulls.merging.replies import render_outside_users, render_pins
+from bot.features.pulls.merging.replies import render_pins
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
 from bot.features.pulls.merging.testers import preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
@@ -159,7 +161,10 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         for position, step in enumerate(order.free, 1)
     ]
     stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
-    with_users = foresee_outside_users(prediction.listed, audience) if audience.where else []
+    # The terminal prints the warnings with the rest of the review.
+    warnings = (
+        list_warnings(MergeScope(pin_known_pulls(prediction.listed, audience)), audience) if audience.where else []
+    )
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
         say.plan_head(name=name) if free_lines else "",
@@ -168,7 +173,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
-        render_outside_users(with_users, audience).strip(),
+        render_warnings(warnings, audience, in_review=True).strip(),
         *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",

@@ -7,8 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.verdict_rendering import render_verdict_check
 from bot.features.pulls.checks.check_run_builder import skip_unneeded_write
 from bot.features.pulls.checks.facts import VERDICT_CHECK
-from bot.findings.of_commits import judge_issue
-from bot.findings.stored_commits import has_untested_commits, list_judged_commits
+from bot.findings.stored import list_issue_findings
 from bot.github.writes.check_run import CheckRun, settle_check_run, write_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
@@ -38,15 +37,14 @@ def build_verdict_check(pull: IssueId, audience: Audience) -> CheckRun | None:
     # A commit status cannot be neutral. Only the reading of a branch shows whose work and commits it has.
     if audience.uses_commit_statuses or is_head_unread(pull, head, state):
         return None
-    is_untested = has_untested_commits(pull, head, state)
-    verdicts = {
-        issue: judge_issue(list_judged_commits(issue, pull, state, audience.words), has_untested_commits=is_untested)
+    findings = {
+        issue: list_issue_findings(issue, pull, state, audience.words)
         for issue in list_issues_worked_on(pull, state, with_inferred=True)
         if issue.repo == pull.repo
     }
     written = state.written_aspects.get((pull, VERDICT_CHECK))
     last_run = written.details.get(CheckKept) if written else None
-    return replace(render_verdict_check(verdicts, head, audience), known=last_run)
+    return replace(render_verdict_check(findings, head, audience), known=last_run)
 
 
 def list_verdict_refreshes(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:

@@ -1,12 +1,15 @@
 """Renders the verdicts on a pull request's issues as a check run, with annotations at the doubtful lines. Pure."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 
 from bot.basics.vocabulary import IssueId, Language
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.markdown import cut_between_lines, render_reasons
-from bot.findings.of_commits import IssueVerdict, Verdict, VerdictCause, VerdictReason, list_answers
-from bot.findings.wording import Remark, word_answers, word_findings, word_reason, word_verdict
+from bot.findings.of_commits import list_answers
+from bot.findings.remark import Remark
+from bot.findings.wording import WordedVerdict, word_answers, word_finding, word_objections, word_verdict
 from bot.github.writes.check_run import MAX_ANNOTATIONS_PER_REQUEST, Annotation, CheckRun, Conclusion
 from bot.orchestrator.say.audience import Audience
 from bot.record.proof import CriterionStatus
@@ -22,61 +25,62 @@ _MAX_SECTIONS_CHARS = 16_000
 """This many characters fit into a summary, even if each takes four bytes."""
 
 
-def render_verdict_check(verdicts: Mapping[IssueId, IssueVerdict], commit: str, audience: Audience) -> CheckRun:
-    """Render ``verdicts``, the most doubtful first. The check succeeds if none has a doubt, and never fails."""
+def render_verdict_check(findings: Mapping[IssueId, Sequence[Finding]], commit: str, audience: Audience) -> CheckRun:
+    """Render the verdicts, the most doubtful first. The check succeeds if none has a doubt, and never fails."""
     say = TEXTS[audience.language]
-    if not verdicts:
+    if not findings:
         return CheckRun(VERDICT_CHECK_NAME, commit, Conclusion.NEUTRAL, str(say.no_verdict()), str(say.verdict_note()))
-    issues = sorted(verdicts, key=lambda issue: (verdicts[issue].verdict.rank, issue))
+    verdicts = {issue: word_verdict(findings[issue], audience.language) for issue in findings}
+    issues = sorted(verdicts, key=lambda issue: (verdicts[issue].result.rank, issue))
     worst = verdicts[issues[0]]
-    worst_names = [audience.render_short_name(issue) for issue in issues if verdicts[issue].verdict is worst.verdict]
+    worst_names = [audience.render_short_name(issue) for issue in issues if verdicts[issue].result is worst.result]
     sections = "\n\n".join(_render_section(issue, verdicts[issue], audience) for issue in issues)
-    annotations = (row for issue in issues for row in _list_annotations(issue, verdicts[issue], commit, audience))
+    annotations = (row for issue in issues for row in _list_annotations(issue, findings[issue], commit, audience))
     return CheckRun(
         name=VERDICT_CHECK_NAME,
         commit=commit,
-        conclusion=Conclusion.SUCCESS if worst.verdict is Verdict.NOTHING_FOUND else Conclusion.NEUTRAL,
+        conclusion=Conclusion.SUCCESS if worst.result is Verdict.NOTHING_FOUND else Conclusion.NEUTRAL,
         title=_render_title(worst, Markdown(", ").join(worst_names), audience.language),
         summary=f"{cut_between_lines(sections, _MAX_SECTIONS_CHARS)}\n\n{say.verdict_note()}",
         annotations=tuple(islice(annotations, MAX_ANNOTATIONS_PER_REQUEST)),
     )
 
 
-def _render_title(verdict: IssueVerdict, issues: Markdown, language: Language) -> str:
-    words = word_verdict(verdict, language).words.capitalize()
-    return str(TEXTS[language].verdict_title(words=words, issues=issues))
+def _render_title(verdict: WordedVerdict, issues: Markdown, language: Language) -> str:
+    return str(TEXTS[language].verdict_title(words=verdict.words.capitalize(), issues=issues))
 
 
-def _render_section(issue: IssueId, verdict: IssueVerdict, audience: Audience) -> str:
+def _render_section(issue: IssueId, verdict: WordedVerdict, audience: Audience) -> str:
+    heading = _render_title(verdict, audience.render_item_link(issue), audience.language)
+    return f"### {heading}\n\n{render_reasons(verdict, audience.language)}"
+
+
+def _list_annotations(
+    issue: IssueId, findings: Sequence[Finding], head: str, audience: Audience
+) -> Iterator[Annotation]:
     language = audience.language
-    heading = _render_title(verdict, audience.render_item_link(issue), language)
-    return f"### {heading}\n\n{render_reasons(word_verdict(verdict, language), language)}"
-
-
-def _list_annotations(issue: IssueId, verdict: IssueVerdict, head: str, audience: Audience) -> Iterator[Annotation]:
-    language = audience.language
-    title = _render_title(verdict, audience.render_short_name(issue), language)
-    for reason in verdict.reasons:
-        for place, remarks in _list_doubtful_places(reason, language):
+    title = _render_title(word_verdict(findings, language), audience.render_short_name(issue), language)
+    for finding in findings:
+        for place, remarks in _list_doubtful_places(finding, language):
             path, line = split_place(place)
             if not path:
                 continue
-            lines = [word_reason(reason, language).words, *map(_render_plain_remark, remarks)]
-            if line and reason.about and reason.about.commit != head:
+            lines = [word_finding(finding, language).words, *map(_render_plain_remark, remarks)]
+            if line and finding.commit and finding.commit.commit != head:
                 lines.append(str(TEXTS[language].line_may_have_moved()))
             yield Annotation(path=path, line=line or 1, title=title, message="\n".join(lines))
 
 
-def _list_doubtful_places(reason: VerdictReason, language: Language) -> Iterator[tuple[str, tuple[Remark, ...]]]:
-    """Yield the place of each weakened test or objection of ``reason``, with what is said about it."""
-    check = reason.about.check if reason.about else None
-    review = reason.about.review if reason.about else None
-    if check and reason.cause in (VerdictCause.EARLIER_TESTS_FAIL, VerdictCause.FEWER_TESTS):
+def _list_doubtful_places(finding: Finding, language: Language) -> Iterator[tuple[str, tuple[Remark, ...]]]:
+    """Yield the place of each weakened test or objection of ``finding``, with what is said about it."""
+    check = finding.commit.check if finding.commit else None
+    review = finding.commit.review if finding.commit else None
+    if check and finding.kind in (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS):
         for place in check.changed_places or check.changed_files:
-            yield place, word_reason(reason, language).details
-    elif review and reason.cause is VerdictCause.REVIEWER_OBJECTS:
-        for finding in review.findings:
-            yield finding.place, tuple(word_findings([finding], language))
+            yield place, word_finding(finding, language).details
+    elif review and finding.kind is FindingKind.REVIEWER_OBJECTS:
+        for objection in review.findings:
+            yield objection.place, tuple(word_objections([objection], language))
         for answer in list_answers(review, CriterionStatus.NOT_MET):
             yield answer.place, tuple(word_answers([answer], language))
 

@@ -5,6 +5,7 @@ from enum import StrEnum
 
 from bot.api.arguments import JsonObject
 from bot.basics.frozen import dataclass
+from bot.findings.remark import Remark
 from bot.record.merge_tests import MergeTestOffer
 
 UNREADABLE_STAGE = "unreadable"
@@ -158,6 +159,10 @@ class MergeListRow:
     """The words of the comment that a warning is about."""
     tests_users: bool = False
     """Whether a runner tests a user outside the merge with it."""
+    kind: str = ""
+    """The kind of finding that a warning is."""
+    details: tuple[Remark, ...] = ()
+    """The evidence for a warning."""
 
 
 MAX_PAUSE_SECONDS = 1_800

@@ -10,18 +10,20 @@ from functools import partial
 from bot.api.comments import is_by_person
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_reference
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
 from bot.features.pulls.merging.arguments import NamedRelease
-from bot.features.pulls.merging.caveats import MergeCaveat
 from bot.features.pulls.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.pulls.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
+from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
+from bot.features.pulls.merging.findings.shown import fetch_shown_warnings, list_warning_keys
 from bot.features.pulls.merging.list_size import fits_into_one_entry
-from bot.features.pulls.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.pulls.merging.listing import MergeListing, add_observed_findings, fetch_merge_listing, may_merge
+from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.prediction import fetch_prediction
@@ -39,8 +41,8 @@ from bot.features.pulls.merging.replies import (
 )
 from bot.features.pulls.merging.rules import list_cancellations
 from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.shown_warnings import fetch_shown_warnings, list_warning_keys
 from bot.features.pulls.merging.write import is_merge_under_way
+from bot.findings.finding import Finding
 from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
@@ -69,7 +71,7 @@ from bot.record.kind import kind
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
-from bot.record.text import Place, Text, make_salted_text
+from bot.record.text import Place, Text, TextLookup, make_salted_text
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.keys import make_item_key
@@ -115,7 +117,7 @@ class MergeListed(FeatureDetail):
     unproven: tuple[UnprovenHead, ...]
     may_write: bool
     """Whether the person may write in the repository of each of these pull requests."""
-    caveats: tuple[MergeCaveat, ...] = ()
+    caveats: tuple[ObservedFinding, ...] = ()
     is_merged: bool = False
     held: tuple[HeldPull, ...] = ()
     has_unseen_warning: bool = False
@@ -231,9 +233,9 @@ def _list_cancellable_pulls(asked: GatherRequest) -> tuple[MergeCancellable, ...
     return (MergeCancellable(tuple(sorted(pulls)), is_merge_under_way(item, state)),)
 
 
-def make_thread_audience(item: IssueId, asked: GatherRequest) -> Audience:
+def make_thread_audience(item: IssueId, asked: GatherRequest, get_text: TextLookup = lambda _: None) -> Audience:
     repository = asked.state.repositories[item.repo].snapshot
-    return Audience(asked.state, lambda _: None, "", repository, asked.now)
+    return Audience(asked.state, get_text, "", repository, asked.now)
 
 
 def make_read_round(asked: GatherRequest, asking: GatherSources) -> ReadRound:
@@ -264,7 +266,7 @@ async def _fetch_listing_for_comment(
     if not await may_merge(comment.author, [item], state, send):
         return (MergeListed((), (), (), may_write=False),)
     audience = make_thread_audience(item, asked)
-    read = partial(_read_listing, command=command, written=written, asked=asked, send=send, texts=texts)
+    read = partial(_read_listing, command=command, written=written, asked=asked, asking=asking, send=send, texts=texts)
     return await read_without_failing_repos(item, audience, send, read)
 
 
@@ -274,6 +276,7 @@ async def _read_listing(
     command: Merge,
     written: CommentWritten,
     asked: GatherRequest,
+    asking: GatherSources,
     send: ReadRound,
     texts: list[Text],
 ) -> tuple[MergeListed, ...]:
@@ -283,7 +286,7 @@ async def _read_listing(
     comment = written.comment
     audience = make_thread_audience(item, asked)
     listing = await fetch_merge_listing(item, audience, send, comment.created_at, unreadable=unreadable)
-    listing = await add_caveats(item, listing, audience, send, comment.created_at)
+    listing = await add_observed_findings(item, listing, audience, send, comment.created_at)
     asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
@@ -296,9 +299,9 @@ async def _read_listing(
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
     pulls = add_outside_users(pulls, state, audience.can_name_repo)
     shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
-    caveats = (caveat for caveat in listing.caveats if audience.can_see_item(caveat.item))
-    warnings = list_warning_keys(shown, caveats, audience)
-    has_unseen_warning = bool(warnings and warnings - await fetch_shown_warnings(written, state, send))
+    warnings = await _read_warnings(MergeScope(shown, listing.observed), item, asked, asking)
+    keys = list_warning_keys(shown, warnings, audience)
+    has_unseen_warning = bool(keys and keys - await fetch_shown_warnings(written, state, send))
     listed = MergeListed(
         pulls=pulls,
         left_out=listing.left_out,
@@ -317,19 +320,32 @@ async def _read_listing(
     return (listed,)
 
 
+async def _read_warnings(
+    scope: MergeScope, thread: IssueId, asked: GatherRequest, asking: GatherSources
+) -> list[Finding]:
+    """List the warnings about ``scope``, with the stored texts that they follow from, such as proofs."""
+    # A decision gets its texts only in one batch, so a first pass notes which it needs.
+    needed: list[TextId] = []
+    list_warnings(scope, make_thread_audience(thread, asked, needed.append))
+    grammar = name_lookup.get_thread_grammar(asked.state, asked.app, None)
+    texts = await asking.read_texts(TextRequest(tuple(dict.fromkeys(needed)), (), grammar))
+    return list_warnings(scope, make_thread_audience(thread, asked, texts.contents.get))
+
+
 def _store_cited_words(
     listing: MergeListing, thread: IssueId, asked: GatherRequest, texts: list[Text]
-) -> tuple[MergeCaveat, ...]:
-    """Return the warnings with the words of their comments, as far as the readers of ``thread`` may read those."""
-    caveats = []
-    for caveat in listing.caveats:
-        cited = caveat.comment
-        if cited and may_show_code(asked.state, caveat.item.repo, thread.repo):
-            place = Place(caveat.item.repo, caveat.item.number, cited.id)
-            texts.append(make_salted_text(listing.get_cited_words(caveat), asked.salt(), place))
+) -> tuple[ObservedFinding, ...]:
+    """Return what was observed with the words of its comments, as far as the readers of ``thread`` may read those."""
+    words = {comment.id: comment.text for comment in listing.comments.comments} if listing.comments else {}
+    observed = []
+    for finding in listing.observed:
+        cited = finding.comment
+        if cited and may_show_code(asked.state, finding.item.repo, thread.repo):
+            place = Place(finding.item.repo, finding.item.number, cited.id)
+            texts.append(make_salted_text(words[cited.id], asked.salt(), place))
             cited = replace(cited, text=texts[-1].id)
-        caveats.append(replace(caveat, comment=cited))
-    return tuple(caveats)
+        observed.append(replace(finding, comment=cited))
+    return tuple(observed)
 
 
 async def is_new_comment_by_person(written: CommentWritten, asked: GatherRequest, asking: GatherSources) -> bool:

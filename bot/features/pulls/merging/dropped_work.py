@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Sequence
 
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.issue_states import fetch_not_planned, is_not_planned
+from bot.features.pulls.merging.observed_findings import ObservedFinding
+from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -44,14 +45,14 @@ async def fetch_dropped_issues(pull: IssueId, head: str, state: State, send: Sen
     return sorted({*await _select_dropped(issues, state, send), *list_pending_drops(pull, state)})
 
 
-async def fetch_drop_caveats(pulls: Iterable[IssueId], state: State, send: Send) -> list[MergeCaveat]:
-    """Return a warning for each of ``pulls`` that only an inferred link ties to a dropped issue."""
-    caveats = []
+async def fetch_drop_findings(pulls: Iterable[IssueId], state: State, send: Send) -> list[ObservedFinding]:
+    """Return a finding for each of ``pulls`` that only an inferred link ties to a dropped issue."""
+    findings = []
     for pull in pulls:
         linked = list_issues_worked_on(pull, state, with_inferred=True)
         if await _select_dropped(linked - list_stated_issues(pull, state), state, send):
-            caveats.append(MergeCaveat(pull, CaveatKind.SEEMS_DROPPED))
-    return caveats
+            findings.append(ObservedFinding(pull, FindingKind.SEEMS_DROPPED))
+    return findings
 
 
 async def _select_dropped(issues: set[IssueId], state: State, send: Send) -> set[IssueId]:

@@ -6,18 +6,17 @@ from dataclasses import field
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, ItemState, RepoId
 from bot.features.pulls.merging.arguments import NamedRelease
-from bot.features.pulls.merging.caveats import (
-    MergeCaveat,
-    add_removal_caveats,
-    list_comment_caveats,
-    list_missing_issues,
-    list_pulls_with_unread_commands,
-    list_stored_caveats,
-)
 from bot.features.pulls.merging.comments.report import CommentReport, fetch_comment_report
 from bot.features.pulls.merging.dependencies import map_dependents
-from bot.features.pulls.merging.dropped_work import fetch_drop_caveats, fetch_dropped_issues
+from bot.features.pulls.merging.dropped_work import fetch_drop_findings, fetch_dropped_issues
 from bot.features.pulls.merging.named_releases import apply_named_releases
+from bot.features.pulls.merging.observed_findings import (
+    ObservedFinding,
+    add_removal_findings,
+    list_comment_findings,
+    list_missing_issues,
+    list_pulls_with_unread_commands,
+)
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.prediction_data import LeftOut, OmissionReason
 from bot.features.pulls.merging.remote_repository import (
@@ -52,7 +51,7 @@ class MergeListing:
     pulls: dict[IssueId, MergeablePull]
     """What GitHub shows of the pull requests to merge, in order."""
     left_out: tuple[LeftOut, ...]
-    caveats: tuple[MergeCaveat, ...] = ()
+    observed: tuple[ObservedFinding, ...] = ()
     is_merged: bool = False
     """Whether all the work is merged already."""
     dependents: dict[IssueId, set[IssueId]] = field(default_factory=dict)
@@ -63,12 +62,6 @@ class MergeListing:
     comments: CommentReport | None = None
     unreadable: frozenset[RepoId] = frozenset()
     """The repositories that are left out since GitHub keeps failing for them."""
-
-    def get_cited_words(self, caveat: MergeCaveat) -> str:
-        """Return the words of the comment that ``caveat`` is about, if any."""
-        if not (self.comments and caveat.comment):
-            return ""
-        return next(comment.text for comment in self.comments.comments if comment.id == caveat.comment.id)
 
     def pin_pulls(
         self,
@@ -149,7 +142,7 @@ async def fetch_merge_listing(
     return MergeListing(
         pulls=pulls,
         left_out=selection.left_out,
-        caveats=tuple(missing),
+        observed=tuple(missing),
         is_merged=is_merged,
         dependents=map_dependents([pull for pull in shown if pull not in of_outsiders], audience),
         trusted=frozenset(trusted),
@@ -171,21 +164,20 @@ def _leave_out_unreadable(
     return left_out
 
 
-async def add_caveats(
+async def add_observed_findings(
     item: IssueId, listing: MergeListing, audience: Audience, send: ReadRound, written_at: Instant = FOREVER
 ) -> MergeListing:
-    """Return ``listing`` with the warnings about its pull requests. Raises Outage."""
+    """Return ``listing`` with the findings that only GitHub can tell. Raises Outage."""
     state = audience.state
     pulls = listing.pulls
     comments = await fetch_comment_report(item, audience, send, listing.unreadable)
-    caveats = (
-        *list_stored_caveats(pulls, state),
-        *list_comment_caveats(comments),
+    observed = (
+        *list_comment_findings(comments),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
-        *await fetch_drop_caveats(pulls, state, send),
-        *listing.caveats,
+        *await fetch_drop_findings(pulls, state, send),
+        *listing.observed,
     )
-    return replace(listing, comments=comments, caveats=await add_removal_caveats(caveats, pulls, state, send))
+    return replace(listing, comments=comments, observed=await add_removal_findings(observed, pulls, state, send))
 
 
 def judge_completion(
@@ -194,8 +186,8 @@ def judge_completion(
     left_out: Sequence[LeftOut],
     audience: Audience,
     just_merged: Collection[IssueId] = (),
-) -> tuple[list[MergeCaveat], bool]:
-    """Return a warning for each issue of ``item`` that ``taken`` lack, and whether all work is merged already."""
+) -> tuple[list[ObservedFinding], bool]:
+    """Return a finding for each issue of ``item`` that ``taken`` lack, and whether all work is merged already."""
     parts = find_parts(item, audience, FOREVER)
     unreadable = (row.pull for row in left_out if row.unreadable)
     missing = list_missing_issues(parts - {item}, [*taken, *just_merged, *unreadable], audience)

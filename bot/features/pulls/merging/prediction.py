@@ -6,13 +6,12 @@ from functools import partial
 
 from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.features.pulls.merging.candidate import WAIT, MergeCandidate
-from bot.features.pulls.merging.caveats import MergeCaveat, list_stored_caveats
 from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.dependencies import map_dependents
 from bot.features.pulls.merging.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.fact_reader import FactReader
 from bot.features.pulls.merging.judge import judge_merge
-from bot.features.pulls.merging.listing import MergeListing, fetch_merge_listing, judge_completion
+from bot.features.pulls.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.pin_choice import plan_pins
@@ -30,7 +29,6 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
-from bot.state.feature_tables.uses import find_users, list_unread_repositories
 from bot.state.model import State
 
 
@@ -50,14 +48,6 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, None)
     return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
-
-
-def list_caveats_from_state(
-    item: IssueId, prediction: MergePrediction, audience: Audience
-) -> tuple[tuple[MergeCaveat, ...], bool]:
-    """Return the warnings that need no call to GitHub, and whether all work is merged already."""
-    missing, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
-    return (*list_stored_caveats(prediction.listed, audience.state), *missing), is_merged
 
 
 async def fetch_prediction(
@@ -182,14 +172,6 @@ def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[Pin
         for pinned in stored
     )
     return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
-
-
-def foresee_outside_users(listed: Sequence[IssueId], audience: Audience) -> list[PinnedPull]:
-    """Return ``listed`` with the outside users that a bare request would name, or nothing if there can be none."""
-    visible = [*filter(audience.can_see_item, listed)]
-    if not (find_users(audience.state, {pull.repo for pull in visible}) or list_unread_repositories(audience.state)):
-        return []
-    return [*pin_stored_pulls(visible, audience)]
 
 
 def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:

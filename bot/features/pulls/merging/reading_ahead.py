@@ -19,7 +19,7 @@ from bot.state.model import State
 
 
 async def read_ahead_for_listing(
-    pulls: Sequence[IssueId], state: State, reads: ReadRound, *, with_caveats: bool = True
+    pulls: Sequence[IssueId], state: State, reads: ReadRound, *, with_findings: bool = True
 ) -> None:
     """Fetch what is needed to list ``pulls``."""
     await reads.read_ahead([partial(fetch_pull, pull, state, reads) for pull in pulls])
@@ -36,7 +36,7 @@ async def read_ahead_for_listing(
                 partial(remote.is_protected, remote_pull.base_name),
                 partial(fetch_dropped_issues, pull, remote_pull.head_commit, state, reads),
             )
-        if remote and remote_pull and with_caveats:
+        if remote and remote_pull and with_findings:
             readers.append(partial(has_unread_command, pull, remote, state, FOREVER))
     await reads.read_ahead(readers)
 

@@ -7,14 +7,15 @@ from typing import ClassVar
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.arguments import MAX_DETAILED_PULLS
-from bot.features.pulls.merging.caveats import MergeCaveat
+from bot.features.pulls.merging.findings.in_thread import render_warnings
+from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
+from bot.features.pulls.merging.findings.shown import list_user_warning_keys, list_warning_keys, render_warning_mark
+from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outages import is_landing_overdue
-from bot.features.pulls.merging.outside.texts import describe_outside_users
 from bot.features.pulls.merging.pin_texts import announce_pins
 from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.shown_warnings import list_user_warning_keys, list_warning_keys, render_warning_mark
 from bot.features.pulls.merging.tested_texts import (
     announce_test,
     announce_update,
@@ -25,10 +26,10 @@ from bot.features.pulls.merging.texts import (
     TEXTS,
     describe_harm,
     describe_stage,
-    explain_caveats,
     explain_note,
     explain_omission,
 )
+from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
 from bot.features.pulls.merging.trial_texts import (
     PinReader,
     describe_moved_pins,
@@ -38,19 +39,15 @@ from bot.features.pulls.merging.trial_texts import (
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
-from bot.orchestrator.say.wording import render_item_names, truncate_list
-from bot.record.comment import build_comment_anchor
+from bot.orchestrator.say.wording import render_item_names
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import (
     MergeStage,
     PinnedPull,
 )
-from bot.text.equal_diffs import group_equal, group_repeated
-from bot.text.escape import quote_as_code
+from bot.text.equal_diffs import group_equal
 from bot.text.templates import Markdown
-
-MAX_QUOTED_CHARS = 300
 
 
 class MergeRefusalReason(StrEnum):
@@ -89,7 +86,7 @@ class MergeRefused(Message):
     changed: tuple[IssueId, ...] = ()
     """The pull requests that may have changed after the comment, or that it names in vain."""
     left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[MergeCaveat, ...] = ()
+    caveats: tuple[ObservedFinding, ...] = ()
 
 
 @kind("merge-accepted")
@@ -99,7 +96,7 @@ class MergeAccepted(Message):
     pulls: tuple[PinnedPull, ...]
     """The pull requests of the request. One that is known to stop or to wait has that stage and note already."""
     left_out: tuple[LeftOut, ...] = ()
-    caveats: tuple[MergeCaveat, ...] = ()
+    caveats: tuple[ObservedFinding, ...] = ()
 
 
 @kind("merge-unconfirmed")
@@ -110,7 +107,7 @@ class MergeUnconfirmed(Message):
 
     pulls: tuple[PinnedPull, ...]
     left_out: tuple[LeftOut, ...]
-    caveats: tuple[MergeCaveat, ...]
+    caveats: tuple[ObservedFinding, ...]
     has_options: bool
 
 
@@ -136,52 +133,6 @@ class MergeFinished(Message):
     pulls: tuple[PinnedPull, ...]
 
 
-def _render_titled_list(title: str, rows: Iterable[str], audience: Audience, *, in_full: bool = False) -> str:
-    """Render ``rows`` as a bullet list below ``title``, or return "" if there are no rows."""
-    lines = [f"- {row}" for row in rows]
-    body = "\n".join(lines if in_full else truncate_list(lines, audience))
-    return f"{title}\n\n{body}\n\n" if body else ""
-
-
-def render_remarks_once(remarks: Iterable[tuple[IssueId, str]], audience: Audience) -> list[str]:
-    """Render each item with the rest of its sentence. Many items with the same words share a row."""
-    rows = []
-    for group in group_repeated(remarks, lambda remark: (remark[1],)):
-        names = render_item_names([item for item, _ in group], audience)
-        words = group[0][1]
-        if len(group) > 1 and words and not words.startswith("\n"):
-            names = TEXTS[audience.language].each(names=names)
-        rows.append(f"{names} {words}".replace(" \n", "\n").rstrip())
-    return rows
-
-
-def _link_caveat(caveat: MergeCaveat, audience: Audience) -> str:
-    return audience.render_item_link(caveat.item, build_comment_anchor(caveat.comment.id) if caveat.comment else "")
-
-
-def _quote_comment(caveat: MergeCaveat, audience: Audience) -> str:
-    words = audience.words(caveat.comment.text) if caveat.comment and caveat.comment.text else None
-    return f"\n  > {quote_as_code(words, MAX_QUOTED_CHARS)}" if words else ""
-
-
-def _render_caveats(caveats: Iterable[MergeCaveat], audience: Audience, *, in_review: bool = False) -> str:
-    say = TEXTS[audience.language]
-    visible = [caveat for caveat in caveats if audience.can_see_item(caveat.item)]
-    words = explain_caveats(visible, audience, audience.language, in_review=in_review)
-    rows = render_remarks_once(((caveat.item, words[caveat]) for caveat in visible if not caveat.comment), audience)
-    rows += (
-        f"{_link_caveat(caveat, audience)} {words[caveat]}{_quote_comment(caveat, audience)}"
-        for caveat in visible
-        if caveat.comment
-    )
-    return _render_titled_list(say.unfinished(), rows, audience, in_full=in_review)
-
-
-def render_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> str:
-    rows = render_remarks_once(describe_outside_users(pulls, audience, audience.language).items(), audience)
-    return _render_titled_list(TEXTS[audience.language].outside_title(), rows, audience, in_full=True)
-
-
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
@@ -189,14 +140,15 @@ def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> s
         for row in left_out
         if audience.can_see_item(row.pull)
     )
-    return _render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
+    return render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
 
 
 def _render_refusal(message: MergeRefused, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, message.changed)))
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
     left_out = _render_left_out_pulls(message.left_out, audience)
-    return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
+    warnings = list_warnings(MergeScope((), message.caveats), audience)
+    return f"{refusal}\n\n{left_out}{render_warnings(warnings, audience)}".strip()
 
 
 def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) -> Markdown:
@@ -269,15 +221,14 @@ def render_merge_list(
     if len(taken) > MAX_DETAILED_PULLS:
         rows = _list_many_pulls(taken, audience, with_test=not common_test)
     stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
-    caveats = [caveat for caveat in merge.caveats if audience.can_see_item(caveat.item)]
+    warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
     blocks = (
-        _render_titled_list(title, rows, audience, in_full=in_review),
+        render_titled_list(title, rows, audience, in_full=in_review),
         common_test,
-        _render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
+        render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
         _render_left_out_pulls(merge.left_out, audience),
-        _render_caveats(caveats, audience, in_review=in_review),
-        render_outside_users(visible, audience),
-        render_warning_mark(list_warning_keys(visible, caveats, audience)),
+        render_warnings(warnings, audience, in_review=in_review),
+        render_warning_mark(list_warning_keys(visible, warnings, audience)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
 
@@ -379,13 +330,13 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     ]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
     report = (
-        _render_titled_list(say.merged(), render_remarks_once(merged, audience), audience) or f"{without_merges}\n\n"
+        render_titled_list(say.merged(), render_remarks_once(merged, audience), audience) or f"{without_merges}\n\n"
     )
     if stopped:
         rows = render_remarks_once(stopped, audience)
         # The report names these users, so the next comment needs no further confirmation.
         users = [user for pinned in pulls if pinned.note for user in pinned.note.users]
-        report += _render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
+        report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
         report += f"{say.how_to_go_on()}\n\n{render_warning_mark(list_user_warning_keys(users, audience))}"
     return report.strip()
 

@@ -1,14 +1,11 @@
-"""Words the stages, holds and warnings of a merge for every view, and its log entries for `ecos why`."""
+"""Words the stages and holds of a merge for every view, and its log entries for `ecos why`."""
 
-from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging import facts
-from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat
 from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
-from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.dropped_work import build_drop_note
 from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
 from bot.features.pulls.merging.outside.texts import explain_user_stop
@@ -25,7 +22,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
-from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
@@ -38,11 +34,9 @@ from bot.state.feature_tables.merges import (
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
-from bot.text.equal_diffs import MIN_REPEATS
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
-MAX_SENDING_COMMANDS = 3
 PLAN_COMMAND = "/ecos plan"
 _STOPS_FOR_OTHERS = (
     MergeCause.DEPENDENCY_STOPPED,
@@ -239,33 +233,6 @@ def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: La
         return pins or TEXTS[language].conflicts_unknown()
     command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
     return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
-
-
-def explain_caveats(
-    caveats: Sequence[MergeCaveat], audience: Audience, language: Language, *, in_review: bool = False
-) -> dict[MergeCaveat, str]:
-    """Word ``caveats``. Those of a frequent kind point to no item of their own, so that they can share a row."""
-    counts = Counter(caveat.why for caveat in caveats)
-    return {
-        caveat: explain_caveat(caveat, audience, language, in_review=in_review or counts[caveat.why] >= MIN_REPEATS)
-        for caveat in caveats
-    }
-
-
-def explain_caveat(caveat: MergeCaveat, audience: Audience, language: Language, *, in_review: bool = False) -> str:
-    """Return the words that follow the name of the caveat's item. A review needs no pointer to ``ecos plan``."""
-    if cited := caveat.comment:
-        targets = filter(audience.can_see_item, cited.send_to[:MAX_SENDING_COMMANDS])
-        commands = [format_sending_command(target, audience) for target in targets]
-        return str(TEXTS[language].unanswered(login=cited.login, commands=commands))
-    if caveat.why is CaveatKind.ANSWERED_UNCHANGED:
-        return str(TEXTS[language].answered_unchanged(command=format_sending_command(caveat.item, audience)))
-    if caveat.why is CaveatKind.UNREAD_COMMENTS:
-        return str(TEXTS[language].unread_comments())
-    is_unconfirmed = find_unconfirmed_no_change(caveat.item, audience.state) is not None
-    why = "unconfirmed" if is_unconfirmed else caveat.why.value
-    name = str(get_issue_ref(audience.state, caveat.item))
-    return str(TEXTS[language].concern(why=why, name=name, in_review=in_review, is_comment=audience.where is not None))
 
 
 def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:

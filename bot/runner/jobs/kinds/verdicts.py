@@ -3,7 +3,7 @@
 from functools import partial
 
 from bot.basics.vocabulary import IssueRef, Language, RepoName
-from bot.findings.of_commits import judge_issue
+from bot.findings.of_commits import list_commit_findings
 from bot.findings.wording import word_verdict
 from bot.runner.github.description_edits import edit_description
 from bot.runner.jobs.session import JobSession
@@ -20,6 +20,7 @@ async def run_job(session: JobSession) -> None:
     verdicts = {}
     for issue in job.issues:
         commits = [commit for commit in job.judged_commits if commit.issue == issue]
-        verdicts[issue] = word_verdict(judge_issue(commits, has_untested_commits=job.has_untested_commits), language)
+        findings = list_commit_findings(commits, has_untested_commits=job.has_untested_commits)
+        verdicts[issue] = word_verdict(findings, language)
     if await pulls.has_head(pull, job.head):
         await edit_description(pulls, pull, partial(replace_verdicts, verdicts, language))

@@ -4,17 +4,13 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.findings.marks import enclose_verdict, find_unedited_verdict
-from bot.findings.of_commits import judge_issue
-from bot.findings.stored_commits import has_untested_commits, list_judged_commits
+from bot.findings.stored import has_untested_commits, list_issue_findings
 from bot.record.codec import encode_document
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading, UnreportedCommit
 from bot.state.feature_tables.deliveries import (
     RUNNER_DELIVERIES,
     Delivery,
-    has_ignored_failures,
-    has_uncovered_work,
-    map_weakening_commits,
 )
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
@@ -24,12 +20,15 @@ from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB_ISSUE, build_state
 PROOF = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
 TEXTS = {
     "proof": encode_document(PROOF).decode(),
+    "flawed": encode_document(
+        CommitProof(replace(PROOF.earlier_tests, ignored_failures=("test_vat",)), uncovered_folders=("web",))
+    ).decode(),
     "broken off": encode_document(replace(PROOF, broke_off=True)).decode(),
 }
 WORK = Delivery(PULL, "work", tests="tests", proof="proof")
 WEAKENING = replace(WORK, commit="weakening", fails_earlier_tests=True)
 REPAIR = replace(WORK, commit="repair", is_repair=True)
-FLAWED = replace(WEAKENING, ignores_failures=True, has_uncovered_folders=True)
+FLAWED = replace(WEAKENING, proof="flawed")
 START_OVER = replace(WORK, starts_over=True)
 
 
@@ -73,8 +72,7 @@ def find_commit(commit, after=ISSUE):
     ],
 )
 def test_verdict_is_about_the_work_that_the_pull_request_has_now(rows, cause):
-    commits = list_judged_commits(ISSUE, PULL, build_state(*rows), TEXTS.get)
-    assert judge_issue(commits).reasons[0].cause == cause
+    assert list_issue_findings(ISSUE, PULL, build_state(*rows), TEXTS.get)[0].kind == cause
 
 
 @pytest.mark.parametrize(
@@ -110,12 +108,8 @@ def test_verdict_in_a_description_is_found_only_for_its_issue_and_as_it_was_writ
     ],
 )
 def test_weakening_and_uncovered_work_outlast_a_repair_and_ignored_failures_do_not(deliveries, flags):
-    state = build_state(deliver(*deliveries))
-    assert (
-        bool(map_weakening_commits(PULL, state)),
-        has_ignored_failures(PULL, state),
-        has_uncovered_work(PULL, state),
-    ) == flags
+    kinds = {finding.kind for finding in list_issue_findings(ISSUE, PULL, build_state(deliver(*deliveries)), TEXTS.get)}
+    assert ("earlier-tests-fail" in kinds, "failures-ignored" in kinds, "uncovered-folders" in kinds) == flags
 
 
 @pytest.mark.parametrize(

@@ -4,15 +4,10 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
-from bot.findings.of_commits import (
-    IssueVerdict,
-    JudgedCommit,
-    VerdictCause,
-    VerdictReason,
-    add_commit,
-    judge_issue,
-    split_checking_commands,
-)
+from bot.findings.command_results import split_checking_commands
+from bot.findings.finding import decide_verdict
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import add_commit, list_commit_findings
 from bot.findings.wording import word_verdict
 from bot.record.codec import encode_document
 from bot.record.proof import (
@@ -113,21 +108,15 @@ def test_work_and_its_repairs_get_one_verdict_with_a_reason(result, cause, pushe
     commits = []
     for position, push in enumerate(pushes):
         commits = add_commit(commits, replace(push, commit=str(position), is_repair=position > 0))
-    verdict = judge_issue(commits)
-    assert verdict.verdict == result
-    assert cause in [reason.cause for reason in verdict.reasons]
-
-
-def test_each_cause_has_its_own_sentence_in_each_language():
-    verdict = IssueVerdict(VerdictCause.BROKE_OFF.verdict, tuple(map(VerdictReason, VerdictCause)))
-    sentences = {reason.words for language in Language for reason in word_verdict(verdict, language).reasons}
-    assert len(sentences - {""}) == 2 * len(VerdictCause)
+    findings = list_commit_findings(commits)
+    assert decide_verdict(findings) == result
+    assert cause in [finding.kind for finding in findings]
 
 
 @pytest.mark.parametrize(("language", "claim"), [(Language.ENGLISH, "tests pass"), (Language.FRENCH, "tests passent")])
 def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
     for work, is_green in ((compared(), True), (compared(old_failures=("test_vat",)), False)):
-        assert (claim in word_verdict(judge_issue([work]), language).reasons[0].words) == is_green
+        assert (claim in word_verdict(list_commit_findings([work]), language).reasons[0].words) == is_green
         assert split_checking_commands(["make"], work) == ((["make"], []) if is_green else ([], ["make"]))
 
 
@@ -160,13 +149,25 @@ def test_huge_proof_is_masked_and_cut_to_what_the_bot_accepts():
     ],
 )
 def test_verdict_gives_no_reason_that_does_not_hold(commits, causes):
-    assert {reason.cause for reason in judge_issue(commits).reasons} == causes
+    assert {finding.kind for finding in list_commit_findings(commits)} == causes
 
 
 def test_work_is_not_checked_once_its_pull_request_has_untested_commits():
-    assert judge_issue([commit()], has_untested_commits=True).verdict == "not-checked"
+    assert decide_verdict(list_commit_findings([commit()], has_untested_commits=True)) == "not-checked"
 
 
 def test_only_the_commands_that_failed_are_said_to_have_old_failures():
     work = compared(old_failures=("test_vat",), failed_commands=("make",))
     assert split_checking_commands(["lint", "make"], work) == (["lint"], ["make"])
+
+
+def test_old_errors_of_a_type_checker_are_no_tests_and_leave_the_passing_command_green():
+    errors = ("app.py: arg-type", "web.py: arg-type")
+    work = compared(old_failures=errors, unchecked_commands=("mypy",), failed_commands=("mypy",))
+
+    assert split_checking_commands(["pytest", "mypy"], work) == (["pytest"], [])
+    for language in Language:
+        [reason] = (
+            row for row in word_verdict(list_commit_findings([work]), language).reasons if row.cause == "old-failures"
+        )
+        assert "test" not in f"{reason.words} {reason.details[0].words}"

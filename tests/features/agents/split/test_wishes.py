@@ -5,12 +5,13 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Permission
+from bot.cli.client.ledger import LedgerView
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.split.by_agent.planning import AgentPlanning
 from bot.features.agents.split.wishes import watcher
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.caveats import list_stored_caveats
+from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.later_words import is_overruled
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftAuthorKind
@@ -67,7 +68,9 @@ class WishHarness(JointHarness):
         return [wish.stage for wish in list_wishes(self.get_item_id(self.plan), self.state)]
 
     def list_warnings(self):
-        return [caveat.why for caveat in list_stored_caveats([*map(self.get_item_id, self.pulls.values())], self.state)]
+        audience = LedgerView(self.history, self.state).build_audience()
+        scope = MergeScope(pin_known_pulls(map(self.get_item_id, self.pulls.values()), audience))
+        return [warning.kind for warning in list_warnings(scope, audience)]
 
     def read_context(self, issue, field):
         return [row["text"] for row in self.call("terminal", Context(issue, MAX_CONTEXT_CHARS)).get(field, ())]

@@ -7,7 +7,7 @@ import pytest
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.review.builder import describe_review
-from bot.findings.stored_commits import read_pull_proofs
+from bot.findings.stored import read_pull_proofs
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding

@@ -7,7 +7,8 @@ from bot.basics.vocabulary import IssueId, Language, Relation
 from bot.features.oversight.review.verdict_check import build_verdict_check, list_verdict_refreshes
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME, render_verdict_check
 from bot.features.pulls.checks.facts import VERDICT_CHECK
-from bot.findings.of_commits import JudgedCommit, judge_issue
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import list_commit_findings
 from bot.github.writes.check_run import MAX_SUMMARY_BYTES
 from bot.lab.sandbox import acts
 from bot.orchestrator.inputs.changes import compute_changes
@@ -84,9 +85,9 @@ def build_check(state):
 
 
 def render_proof(proof, head="work", issue_count=1, **policy):
-    verdict = judge_issue([JudgedCommit(1, "work", proof, weakens_tests=proof.fails_earlier_tests)])
-    verdicts = {IssueId(API, number + 1): verdict for number in range(issue_count)}
-    return render_verdict_check(verdicts, head, build_audience(build_state(**policy)))
+    findings = list_commit_findings([JudgedCommit(1, "work", proof, weakens_tests=proof.fails_earlier_tests)])
+    by_issue = {IssueId(API, number + 1): findings for number in range(issue_count)}
+    return render_verdict_check(by_issue, head, build_audience(build_state(**policy)))
 
 
 def review(*findings, criteria=()):

@@ -8,10 +8,10 @@ from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Relation, Visibility
 from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
-from bot.features.pulls.merging.caveats import add_removal_caveats, list_stored_caveats
 from bot.features.pulls.merging.check_waivers import format_waiver_command
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues, list_dropped_issues
 from bot.features.pulls.merging.listing import fetch_merge_listing
+from bot.features.pulls.merging.observed_findings import add_removal_findings
 from bot.features.pulls.merging.selection import select_pulls
 from bot.features.pulls.merging.tools.service import request_merge
 from bot.orchestrator.say.audience import Audience
@@ -21,13 +21,11 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
-from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop
 from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
-from bot.state.feature_tables.repairs import REPAIRS, RepairReason, RepairState, Request
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from tests.api.caller_harness import RecordingCalls
 from tests.features.pulls.merging.canned_harness import (
@@ -127,27 +125,6 @@ def test_merge_into_a_side_branch_frees_no_dependent(side_pulls, taken):
     assert select_pulls([LIB, APP], desk.audience, refused={}, side_pulls=side_pulls).taken == taken
 
 
-def deliver(**flags):
-    return RUNNER_DELIVERIES, ISSUE, (Delivery(LIB, HEAD, **flags),)
-
-
-CAVEATS = {
-    "earlier-tests-fail": deliver(fails_earlier_tests=True),
-    "failures-ignored": deliver(ignores_failures=True),
-    "uncovered-folders": deliver(has_uncovered_folders=True),
-    "unpublished-work": deliver(lacks_work=True),
-    "repair-runs": (CLAIMS, ISSUE, Claim(ClaimHolder("coder"), 1, 1, NOW, pull=LIB)),
-    "changes-requested": (REPAIRS, LIB, RepairState(requests=(Request("asked:1", NOW),))),
-    "retest-due": (REPAIRS, LIB, RepairState(requests=(Request(f"{RepairReason.DEPENDENCY_CHANGED}:1", NOW),))),
-}
-
-
-@pytest.mark.parametrize("kind", CAVEATS)
-def test_list_warns_of_each_stored_doubt_about_a_pull_request(kind):
-    caveats = list_stored_caveats([LIB, APP], make_plan(CAVEATS[kind]).state)
-    assert [(caveat.item, caveat.why) for caveat in caveats] == [(LIB, kind)]
-
-
 DROPPED = IssueDrop(ANNA, NOW, DropStage.OUT)
 DROPS_BY_CASE = {
     "work of a run": ([(DROPS, ISSUE, DROPPED), (AGENT_RUNS, ISSUE, Run(NOW, pull=APP))], [ISSUE]),
@@ -179,7 +156,7 @@ def test_command_that_waives_checks_names_only_that_pull_request_of_the_plan():
 
 def test_head_of_a_runners_work_holds_its_merge_until_ecos_has_read_it():
     desk = CannedDesk()
-    desk.put(*deliver())
+    desk.put(RUNNER_DELIVERIES, ISSUE, (Delivery(LIB, HEAD),))
     desk.put(AGENT_RUNS, ISSUE, Run(NOW, pull=LIB))
     assert desk.judge() == wait("branch-unread")
 
@@ -187,7 +164,7 @@ def test_head_of_a_runners_work_holds_its_merge_until_ecos_has_read_it():
 def test_list_warns_of_an_open_issue_whose_work_has_left_its_pull_request():
     desk = make_plan((REMOVED_WORK, ISSUE, RemovedWork(LIB)))
     listing = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send))
-    caveats = asyncio.run(add_removal_caveats((), listing.pulls, desk.state, desk.send))
+    caveats = asyncio.run(add_removal_findings((), listing.pulls, desk.state, desk.send))
     assert [(caveat.item, caveat.why) for caveat in caveats] == [(ISSUE, "work-removed")]
 
 

@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Language, PinKind, Visibility
+from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
+from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.outside.announcing import add_outside_users, list_pulls_reaching
 from bot.features.pulls.merging.outside.guard import judge_user_tests
-from bot.features.pulls.merging.outside.texts import describe_outside_users
-from bot.features.pulls.merging.prediction import foresee_outside_users
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
@@ -144,10 +144,12 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
 
     def describe_warnings():
         audience = Audience(desk.state, lambda _: None, "", desk.state.repositories[LIB.repo].snapshot, desk.now)
-        in_merge = describe_outside_users([pin(), pin(APP)], audience, language)
-        in_review = describe_outside_users(foresee_outside_users([LIB, APP], audience), audience, language)
+        in_merge, in_review = (
+            word_warnings(list_warnings(MergeScope(pulls), audience), audience, language)
+            for pulls in ([pin(), pin(APP)], pin_known_pulls([LIB, APP], audience))
+        )
         assert in_review == in_merge
-        return in_merge
+        return {warning.item: warning.words for warning in in_merge}
 
     assert describe_warnings() == {}
     desk.put(MANIFEST_SUMMARIES, LIB.repo, ManifestSummary(packages=(("lib", "1.0"),)))

@@ -7,14 +7,16 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.frozen import replace
-from bot.features.pulls.merging.caveats import CaveatKind, CitedComment, MergeCaveat
-from bot.features.pulls.merging.replies import MergeAccepted, render_merge_list
-from bot.features.pulls.merging.shown_warnings import (
+from bot.features.pulls.merging.findings.shown import (
     list_warning_keys,
     read_warning_keys,
     render_warning_mark,
     was_readable_before,
 )
+from bot.features.pulls.merging.observed_findings import CitedComment, ObservedFinding
+from bot.features.pulls.merging.replies import MergeAccepted, render_merge_list
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import PinTrial
@@ -25,20 +27,20 @@ from tests.features.pulls.merging.desk import MergeHarness
 from tests.state.harness import ISSUE, PULL, build_state
 
 PINNED = PinnedPull(PULL, "head", "main")
-WEAKENED = MergeCaveat(PULL, CaveatKind.EARLIER_TESTS_FAIL)
+WEAKENED = Finding(FindingKind.EARLIER_TESTS_FAIL, PULL)
 
 
 def test_another_commit_comment_or_finding_is_another_warning():
     lists = [
         ([PINNED], [WEAKENED]),
         ([replace(PINNED, head="new")], [WEAKENED]),
-        ([PINNED], [MergeCaveat(ISSUE, CaveatKind.UNANSWERED, CitedComment(1, "anna", ()))]),
-        ([PINNED], [MergeCaveat(ISSUE, CaveatKind.UNANSWERED, CitedComment(2, "anna", ()))]),
+        ([PINNED], [Finding(FindingKind.UNANSWERED, ISSUE, version="1")]),
+        ([PINNED], [Finding(FindingKind.UNANSWERED, ISSUE, version="2")]),
         ([replace(PINNED, trial=PinTrial(stale_files=("a.txt",)))], []),
         ([replace(PINNED, trial=PinTrial(stale_files=("b.txt",)))], []),
     ]
     audience = Audience(build_state(), lambda _: None, "")
-    keys = [key for pulls, caveats in lists for key in list_warning_keys(pulls, caveats, audience)]
+    keys = [key for pulls, findings in lists for key in list_warning_keys(pulls, findings, audience)]
     assert len(keys) == len(set(keys)) == len(lists)
     assert list_warning_keys([replace(PINNED, trial=PinTrial())], [], audience) == set()
 
@@ -46,9 +48,9 @@ def test_another_commit_comment_or_finding_is_another_warning():
 def test_review_shows_each_of_many_warnings_that_it_marks_as_shown():
     state = build_state()
     readers = Audience(state, lambda _: None, "", state.repositories[ISSUE.repo].snapshot, 0)
-    caveats = tuple(MergeCaveat(ISSUE, CaveatKind.UNANSWERED, CitedComment(n, "anna", ())) for n in range(1, 61))
+    findings = tuple(ObservedFinding(ISSUE, FindingKind.UNANSWERED, CitedComment(n, "anna", ())) for n in range(1, 61))
 
-    listed = render_merge_list("", MergeAccepted((), (), caveats), readers, in_review=True)
+    listed = render_merge_list("", MergeAccepted((), (), findings), readers, in_review=True)
 
     assert listed.count("#issuecomment-") == len(read_warning_keys(listed)) == 60
 

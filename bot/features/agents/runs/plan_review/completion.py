@@ -6,7 +6,7 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState
 from bot.features.agents.runs.limits import has_running_attempt
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.pulls import find_pull_cause
-from bot.findings.stored_commits import list_judged_commits, read_pull_proofs
+from bot.findings.stored import list_judged_commits, read_pull_proofs
 from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS

@@ -1,13 +1,12 @@
 """Describes the review of a plan for the terminal and the dashboard. Pure."""
 
-import json
 from typing import Literal
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.plan_review.completion import is_outdated, stands_despite_repairs
+from bot.findings.stored import read_plan_objections
 from bot.orchestrator.say.audience import Audience
-from bot.record.plain import from_plain
 from bot.record.proof import ReviewFinding
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
@@ -50,10 +49,9 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     # The findings may quote any repository that the reviewer got.
     if review is None or not all(map(audience.may_read_code, review.repos)):
         return None
-    stored = audience.words(review.findings) if review.findings else "[]"
-    if stored is None:
+    findings = read_plan_objections(review, audience.words)
+    if findings is None:
         return None
-    findings = from_plain(tuple[ReviewFinding, ...], json.loads(stored))
     visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
     left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
     has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state, audience.words)

@@ -4,8 +4,8 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.findings.of_commits import JudgedCommit
-from bot.findings.stored_commits import list_judged_commits, read_proof
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.stored import list_judged_commits, read_proof
 from bot.record.codec import encode_document
 from bot.record.proof import CommitProof, UnpublishedChange, clean_proof
 from bot.record.text import Text

@@ -11,7 +11,7 @@ from bot.features.agents.runs.service.deliveries import list_commits_to_judge
 from bot.features.agents.runs.service.joint_selection import describe_joint_run
 from bot.features.agents.runs.service.questions import get_item_language
 from bot.features.agents.runs.service.units import compute_remaining
-from bot.findings.stored_commits import read_proof
+from bot.findings.stored import read_proof
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,

@@ -11,7 +11,7 @@ from bot.features.agents.runs.workflows.facts import ShownDiff, approve_shown_di
 from bot.features.agents.runs.workflows.waiting import identify_diff, list_waiting_issues
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.pulls.merging.commands import is_new_comment_by_person, make_read_round, make_thread_audience
-from bot.features.pulls.merging.shown_warnings import fetch_earlier_own_comments
+from bot.features.pulls.merging.findings.shown import fetch_earlier_own_comments
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, build_claim_holder
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation

@@ -4,12 +4,14 @@ Only the leader knows which runners are there, and only GitHub has the comments.
 follows from the state like every other text, and survives a change of leader unchanged.
 """
 
+from types import MappingProxyType
+
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Turn
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
-from bot.features.pulls.merging.caveats import MergeCaveat
+from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.record.action import RefreshItemAspect
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -19,10 +21,12 @@ from bot.state.tables import FeatureTable
 class PlanOutlook:
     """Where a plan is and whose turn it is, for the readers of its thread."""
 
+    STORED_NAMES = MappingProxyType({"comment_findings": "comment_caveats"})
+
     position: PlanPosition
     turns: tuple[Turn, ...] = ()
     """Those of a person, or else the next ones."""
-    comment_caveats: tuple[MergeCaveat, ...] = ()
+    comment_findings: tuple[ObservedFinding, ...] = ()
     digest: str = ""
     """The digest of the roll-up's opening, so that a new verdict or check is a change too."""
 

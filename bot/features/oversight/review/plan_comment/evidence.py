@@ -16,10 +16,9 @@ from bot.features.oversight.review.issue_review import describe_issue, describe_
 from bot.features.pulls.checks.rendering import find_head_commit
 from bot.features.pulls.merging.harms import is_visible
 from bot.features.pulls.merging.selection import find_open_pulls, sort_for_merging
+from bot.findings.kinds import Verdict
 from bot.findings.markdown import render_reasons, render_remarks
-from bot.findings.of_commits import Verdict
-from bot.findings.stored_commits import has_untested_commits
-from bot.findings.wording import word_findings
+from bot.findings.wording import word_objections
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
 from bot.state.feature_tables.drops import DROPS
@@ -105,10 +104,9 @@ class PlanEvidence:
     def _list_works(self, pull: IssueId) -> Iterator[_Work]:
         audience = self._audience
         state = audience.state
-        is_untested = has_untested_commits(pull, find_head_commit(pull, state), state)
         for issue in sorted(list_issues_worked_on(pull, state, with_inferred=True)):
             if is_visible(issue, audience) and issue not in DROPS.of(state):
-                review = describe_issue(issue, pull, audience, self._language, has_untested_commits=is_untested)
+                review = describe_issue(issue, pull, audience, self._language)
                 yield _Work(issue, pull, review)
 
     def _list_with(self, result: Verdict) -> list[_Work]:
@@ -166,7 +164,7 @@ class PlanEvidence:
     def _render_plan_review(self) -> str:
         if (review := self._plan_review) is None:
             return ""
-        findings = render_remarks(word_findings(review.findings, self._language), self._language, MAX_SECTION_CHARS)
+        findings = render_remarks(word_objections(review.findings, self._language), self._language, MAX_SECTION_CHARS)
         remedy = self._say.plan_remedy() if findings else ""
         return f"{self._say.plan_review(words=review.words)}\n\n{findings}\n\n{remedy}"
 

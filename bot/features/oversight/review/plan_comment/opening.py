@@ -18,18 +18,14 @@ from bot.features.oversight.review.plan_comment.evidence import (
     PlanEvidence,
     render_section,
 )
+from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings
 from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
-from bot.features.pulls.merging.outside.texts import describe_outside_users
-from bot.features.pulls.merging.prediction import list_caveats_from_state, pin_stored_pulls, predict_from_state
-from bot.features.pulls.merging.replies import (
-    MergeAccepted,
-    foresee_holds,
-    render_merge_list,
-    render_remarks_once,
-    say_how_to_close,
-)
+from bot.features.pulls.merging.prediction import predict_from_state
+from bot.features.pulls.merging.replies import MergeAccepted, foresee_holds, render_merge_list, say_how_to_close
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
+from bot.features.pulls.merging.thread_lists import render_remarks_once
+from bot.findings.kinds import Weight
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
@@ -135,21 +131,27 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     """Yield the summary of the review, and then its sections."""
     say = TEXTS[audience.language]
     prediction = predict_from_state(plan, audience)
-    pulls = foresee_holds(pin_stored_pulls(prediction.listed, audience), prediction.held)
-    stored, _ = list_caveats_from_state(plan, prediction, audience)
-    caveats = tuple(caveat for caveat in (*stored, *outlook.comment_caveats) if is_visible(caveat.item, audience))
+    scope = foresee_scope(plan, prediction, audience, outlook.comment_findings)
+    pulls = foresee_holds(scope.pulls, prediction.held)
+    observed = tuple(finding for finding in scope.observed if is_visible(finding.item, audience))
+    # The summary counts the doubts of verdicts by themselves.
+    warnings = [
+        finding
+        for finding in list_warnings(MergeScope(pulls, observed), audience)
+        if finding.kind.weight is Weight.UNFINISHED
+    ]
     taken_count = sum(not pinned.has_stopped for pinned in pulls)
     evidence = PlanEvidence(plan, audience)
     is_on = audience.state.policy.merge
     yield say.summary(
         doubts=evidence.summarize_doubts(),
-        warnings=len(caveats) + len(describe_outside_users(pulls, audience, audience.language)),
+        warnings=len(warnings),
         taken=taken_count,
         total=len(pulls) + len(prediction.left_out),
         is_on=is_on,
     )
     yield from evidence.render_sections()
-    merge = MergeAccepted(pulls, prediction.left_out, caveats)
+    merge = MergeAccepted(pulls, prediction.left_out, observed)
     listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, in_review=True)
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
     yield say.commands(can_merge=bool(taken_count), is_on=is_on)

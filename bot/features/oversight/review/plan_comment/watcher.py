@@ -14,9 +14,10 @@ from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOu
 from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanStage
 from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
 from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
-from bot.features.pulls.merging.caveats import CaveatKind, MergeCaveat, list_comment_caveats
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
+from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
+from bot.findings.kinds import FindingKind
 from bot.github.limits import MINUTE
 from bot.github.read_round import ReadRound, run_in_turn
 from bot.github.writes.marker import hash_text
@@ -50,7 +51,7 @@ COMMENT_LIFETIME = Duration(HOUR)
 @dataclass(frozen=True, slots=True)
 class _CommentReading:
     threads: Sequence[Thread]
-    caveats: tuple[MergeCaveat, ...]
+    findings: tuple[ObservedFinding, ...]
     expires_at: Instant
 
 
@@ -137,7 +138,7 @@ class OutlookWatcher(FeatureWorker):
     async def _log_if_changed(self, plan: IssueId, outlook: PlanOutlook | None, audience: Audience) -> None:
         context = self._context
         if outlook and outlook.has_review:
-            outlook = replace(outlook, comment_caveats=await self._fetch_comment_caveats(plan, audience))
+            outlook = replace(outlook, comment_findings=await self._fetch_comment_findings(plan, audience))
         if outlook:
             outlook = replace(outlook, digest=hash_text(render_opening(plan, outlook, audience)))
         read = PlanOutlookRead(plan, outlook)
@@ -146,23 +147,23 @@ class OutlookWatcher(FeatureWorker):
             await context.propose(Received(read), cause)
             await context.wait_for_decision(cause)
 
-    async def _fetch_comment_caveats(self, plan: IssueId, audience: Audience) -> tuple[MergeCaveat, ...]:
+    async def _fetch_comment_findings(self, plan: IssueId, audience: Audience) -> tuple[ObservedFinding, ...]:
         context = self._context
         threads = list_threads(plan, audience)
         if (reading := self._readings.get(plan)) and reading.threads == threads:
-            return reading.caveats
+            return reading.findings
         reads = ReadRound(partial(context.send, background=True), run_in_turn)
         try:
-            caveats = tuple(list_comment_caveats(await fetch_comment_report(plan, audience, reads)))
+            findings = tuple(list_comment_findings(await fetch_comment_report(plan, audience, reads)))
             lifetime = COMMENT_LIFETIME
         except Outage:
             # A review keeps what it shows, since a merge reads the comments again anyway.
             shown = PLAN_OUTLOOKS.of(context.state).get(plan)
-            unread = (MergeCaveat(plan, CaveatKind.UNREAD_COMMENTS),)
-            caveats = shown.comment_caveats if shown and shown.has_review else unread
+            unread = (ObservedFinding(plan, FindingKind.UNREAD_COMMENTS),)
+            findings = shown.comment_findings if shown and shown.has_review else unread
             lifetime = RUNNER_CHECK_INTERVAL
-        self._readings[plan] = _CommentReading(threads, caveats, Instant(context.now + lifetime))
-        return caveats
+        self._readings[plan] = _CommentReading(threads, findings, Instant(context.now + lifetime))
+        return findings
 
 
 def _may_have_agents(state: State) -> bool:

@@ -28,18 +28,25 @@ class MissingIssues:
 
 
 def describe_outside_users(
-    pulls: Iterable[PinnedPull], audience: Audience, language: Language
-) -> dict[IssueId, Markdown]:
-    """Say what the merge of each of ``pulls`` may do to its outside users, in the words after its name."""
-    pulls = [pinned for pinned in pulls if not pinned.is_for_side_branch]
-    warnings = {pinned.pull: _describe_users(pinned, audience, language) for pinned in pulls if pinned.outside_users}
-    for pull, unread in _map_unread_repos([pinned.pull for pinned in pulls], audience).items():
-        warnings[pull] = TEXTS[language].unread_manifests(
-            known_users=warnings.get(pull) or "",
-            names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
-            more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
-        )
-    return {pull: words for pull, words in warnings.items() if words}
+    pinned: PinnedPull, unread: Sequence[RepoId], audience: Audience, language: Language
+) -> Markdown:
+    """Say what the merge of ``pinned`` may do to its outside users, in the words after its name.
+
+    The manifests of the ``unread`` repositories might name further ones.
+    """
+    known_users = _describe_users(pinned, audience, language) if has_users_to_name(pinned, audience) else Markdown("")
+    if not unread:
+        return known_users
+    return TEXTS[language].unread_manifests(
+        known_users=known_users,
+        names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
+        more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
+    )
+
+
+def has_users_to_name(pinned: PinnedPull, audience: Audience) -> bool:
+    has_follower = any(user.follows_branch for user in _list_visible_users(pinned, audience))
+    return has_follower or bool(_list_pinning_users(pinned, audience))
 
 
 def explain_user_stop(
@@ -66,7 +73,7 @@ def find_missing_issues(users: Iterable[OutsideUser], pull: IssueId, audience: A
     return MissingIssues(plan, repos) if repos else None
 
 
-def _map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, list[RepoId]]:
+def map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, list[RepoId]]:
     """Map each of ``pulls`` that may have unknown users to the repositories whose manifests would tell."""
     state = audience.state
     summaries = MANIFEST_SUMMARIES.of(state)
@@ -82,14 +89,22 @@ def _map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[Issu
     return of_libraries | {pull: [pull.repo] for pull in pulls if pull.repo in unread}
 
 
-def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
-    plan = _find_plan(pinned.pull, audience)
+def _list_visible_users(pinned: PinnedPull, audience: Audience) -> list[OutsideUser]:
+    return [user for user in pinned.outside_users if audience.can_name_repo(user.repo)]
+
+
+def _list_pinning_users(pinned: PinnedPull, audience: Audience) -> list[OutsideUser]:
+    """List the users that keep the old version, and have no open work in the plan of ``pinned``."""
+    pinning = [user for user in _list_visible_users(pinned, audience) if not user.follows_branch]
+    plan = _find_plan(pinned.pull, audience) if pinning else None
     at_work = _list_repos_at_work(plan, audience) if plan else set()
-    visible = [user for user in pinned.outside_users if audience.can_name_repo(user.repo)]
-    pinning = [user for user in visible if not user.follows_branch and user.repo not in at_work]
+    return [user for user in pinning if user.repo not in at_work]
+
+
+def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown:
+    visible = _list_visible_users(pinned, audience)
+    pinning = _list_pinning_users(pinned, audience)
     followers = [user for user in visible if user.follows_branch]
-    if not (pinning or followers):
-        return None
     unproven = [user for user in followers if not user.failed_at]
     tested = [user for user in unproven if user.tester and not pinned.despite_checks]
     return TEXTS[language].outside_users(

@@ -26,16 +26,21 @@ from bot.features.pulls.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
-from bot.features.pulls.merging.caveats import list_unfinished_pulls
 from bot.features.pulls.merging.check_summary import fetch_check_summary
 from bot.features.pulls.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.facts import MergeCalled
+from bot.features.pulls.merging.findings.listing import (
+    MergeScope,
+    find_pending_change,
+    find_rerun_by_hand,
+    list_warnings,
+)
+from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
 from bot.features.pulls.merging.list_size import fits_into_one_entry
-from bot.features.pulls.merging.listing import MergeListing, add_caveats, fetch_merge_listing, may_merge
+from bot.features.pulls.merging.listing import MergeListing, add_observed_findings, fetch_merge_listing, may_merge
 from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
-from bot.features.pulls.merging.outside.texts import describe_outside_users
 from bot.features.pulls.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.pulls.merging.pin_texts import announce_pins
 from bot.features.pulls.merging.prediction import fetch_prediction, fetch_thorough_prediction
@@ -50,7 +55,6 @@ from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
     describe_stage,
-    explain_caveats,
     explain_hold,
     explain_omission,
 )
@@ -61,16 +65,15 @@ from bot.features.pulls.merging.trial_texts import (
     name_unshown_findings,
 )
 from bot.features.pulls.merging.write import is_merge_under_way
+from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
 from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
@@ -191,14 +194,6 @@ def describe_merge(
             note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
         stage = UNREADABLE_STAGE if row.unreadable else ""
         left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, stage, note))
-    caveats = [caveat for caveat in listing.caveats if audience.can_see_item(caveat.item)]
-    warnings = [
-        replace(
-            _make_row(PinnedPull(caveat.item, "", ""), audience, note=words),
-            quote=listing.get_cited_words(caveat),
-        )
-        for caveat, words in explain_caveats(caveats, audience, language).items()
-    ]
     holds = {
         held.pull: explain_hold(held, item, audience, language)
         for held in (prediction.held if prediction else ())
@@ -206,10 +201,10 @@ def describe_merge(
     }
     pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
     pulls = add_outside_users(pulls, state, audience.can_name_repo, offers)
-    outside = describe_outside_users(
-        waive_checks(pulls, listing.pulls if despite_checks else waived), audience, language
+    scope = MergeScope(
+        waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
-    warnings += (_make_row(PinnedPull(pull, "", ""), audience, note=words) for pull, words in outside.items())
+    warnings = word_warnings(list_warnings(scope, audience), audience, language, readable)
     to_merge = [
         replace(
             _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
@@ -232,7 +227,7 @@ def describe_merge(
         left_out=tuple(left_out),
         request=requested,
         is_running=is_running,
-        warnings=tuple(warnings),
+        warnings=tuple(_make_warning_row(warning, audience) for warning in warnings),
         is_merged=listing.is_merged,
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience, reader),
@@ -254,7 +249,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
             _make_row(pinned, audience, pinned.stage.value),
             note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
             steps=list_merge_steps(current, request, state, language),
-            awaits_repair=pinned.has_stopped and bool(list_unfinished_pulls([pinned.pull], state)),
+            awaits_repair=pinned.has_stopped and find_pending_change(pinned.pull, state) is not None,
         )
         rows.append(row)
     return tuple(rows)
@@ -278,7 +273,7 @@ async def request_merge(
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
     reads = _start_round(send)
-    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_caveats=False)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_findings=False)
     listing = await read_without_failing_repos(
         item, audience, reads, lambda unreadable: fetch_merge_listing(item, audience, reads, unreadable=unreadable)
     )
@@ -363,7 +358,7 @@ async def fetch_judged_listing(
 
     async def read(unreadable: Collection[RepoId]) -> JudgedListing:
         listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
-        listing = await add_caveats(item, listing, audience, reads)
+        listing = await add_observed_findings(item, listing, audience, reads)
         return listing, await fetch_prediction(item, listing, audience, reads, requester=requester, waivers=waivers)
 
     return await read_without_failing_repos(item, audience, reads, read)
@@ -398,16 +393,17 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
     )
 
 
+def _make_warning_row(warning: WordedWarning, audience: Audience) -> MergeListRow:
+    row = _make_row(PinnedPull(warning.item, "", ""), audience, note=warning.words)
+    quotes = (remark.quote for remark in warning.details if warning.anchor)
+    return replace(row, kind=warning.kind.value, details=warning.details, quote=next(quotes, ""))
+
+
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
     """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
-    say = TEXTS[language]
     state = audience.state
     if pinned.stage is MergeStage.WAITING and not is_held_by_library_branch(pinned.pull, state):
-        for run in list_failed_head_runs(pinned.pull, state):
-            if blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED and needs_person_to_rerun(
-                pinned.pull, run, state
-            ):
-                repository = state.repositories[pinned.pull.repo].snapshot.name
-                address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")
-                return str(say.press_rerun(address=address))
+        rerun = find_rerun_by_hand(pinned.pull, state)
+        if rerun and rerun.kind is FindingKind.RERUN_DUE:
+            return word_warnings([rerun], audience, language)[0].words
     return str(describe_stage(pinned, audience, language, command))

@@ -13,7 +13,7 @@ from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanRev
 from bot.features.agents.runs.service.jobs import plan_review_material as material
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
-from bot.findings.stored_commits import read_pull_proofs
+from bot.findings.stored import read_pull_proofs
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import find_code_origin

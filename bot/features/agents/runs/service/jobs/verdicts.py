@@ -1,6 +1,6 @@
 """Finds the descriptions whose verdicts are outdated, after a person's push or an agent's reply."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cache
 
 from bot.api.caller import Caller
@@ -8,10 +8,12 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.limits import has_running_attempt
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
+from bot.findings.finding import Finding
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.kinds import FindingKind
 from bot.findings.marks import CUT_LINE, find_unedited_verdict
-from bot.findings.of_commits import IssueVerdict, JudgedCommit, VerdictCause, VerdictReason, judge_issue
-from bot.findings.stored_commits import has_untested_commits, list_judged_commits
-from bot.findings.wording import word_reason, word_verdict
+from bot.findings.stored import has_untested_commits, list_issue_findings, list_judged_commits
+from bot.findings.wording import word_finding, word_verdict
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
@@ -24,8 +26,6 @@ from bot.state.feature_tables.repairs import is_agent_pull, name_pull_maker
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.repo_settings import resolve_settings
 from bot.work.pulls import list_issues_worked_on
-
-_UNTESTED = VerdictReason(VerdictCause.UNTESTED_COMMITS)
 
 
 class VerdictJobs(JobKind[None]):
@@ -63,9 +63,9 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
     outdated: dict[int, list[JudgedCommit]] = {}
     for issue in sorted(list_issues_worked_on(pull, state, with_inferred=True)):
         if issue.repo == pull.repo and (block := find_unedited_verdict(description, issue.number)):
-            commits = list_judged_commits(issue, pull, state, view.get_stored_text)
-            if not _shows_verdict(block["text"], judge_issue(commits, has_untested_commits=is_untested), language):
-                outdated[issue.number] = commits
+            findings = list_issue_findings(issue, pull, state, view.get_stored_text)
+            if not _shows_verdict(block["text"], findings, language):
+                outdated[issue.number] = list_judged_commits(issue, pull, state, view.get_stored_text)
     if not outdated:
         return None
     repository = state.repositories[pull.repo].snapshot.name
@@ -82,12 +82,12 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
     )
 
 
-def _shows_verdict(text: str, verdict: IssueVerdict, language: Language) -> bool:
-    """Return whether ``text`` has the result of ``verdict``, and agrees with it about unchecked commits."""
+def _shows_verdict(text: str, findings: Sequence[Finding], language: Language) -> bool:
+    """Return whether ``text`` has the verdict of ``findings``, and agrees with them about unchecked commits."""
     heading = text.strip().partition("\n")[0]
-    if word_verdict(verdict, language).words not in heading:
+    if word_verdict(findings, language).words not in heading:
         return False
-    if _UNTESTED in verdict.reasons:
+    if any(finding.kind is FindingKind.UNTESTED_COMMITS for finding in findings):
         return _says_untested(text, language) or CUT_LINE in text.splitlines()
     return not _says_untested(text, language)
 
@@ -98,4 +98,4 @@ def _says_untested(text: str, language: Language) -> bool:
 
 @cache
 def _word_untested_line(language: Language) -> str:
-    return f"\n- {word_reason(_UNTESTED, language).words}"
+    return f"\n- {word_finding(Finding(FindingKind.UNTESTED_COMMITS), language).words}"

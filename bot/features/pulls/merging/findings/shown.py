@@ -9,10 +9,11 @@ from collections.abc import Collection, Iterable, Sequence
 from hashlib import sha256
 
 from bot.basics.vocabulary import CommentId, Instant
-from bot.features.pulls.merging.caveats import MergeCaveat
 from bot.features.pulls.merging.outside.announcing import list_finding_keys
 from bot.features.pulls.merging.pin_choice import digest_findings
 from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind
 from bot.github.changes import ChangedComment, ListEndpoint
 from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
@@ -23,15 +24,27 @@ from bot.state.model import State
 
 _MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
 _CODE_BLOCK = re.compile(r"^(`{3,})[^`\n]*\n.*?^\1", re.MULTILINE | re.DOTALL)
+_KINDS_WITHOUT_OWN_KEY = (
+    # The merge waits for these, so nobody merges despite them.
+    FindingKind.RERUN_LATER,
+    FindingKind.RERUN_DUE,
+    # A request covers these in detail, so their keys come from its pull requests.
+    FindingKind.NEW_SOURCE,
+    FindingKind.OUTSIDE_USERS,
+)
 
 
-def list_warning_keys(pulls: Sequence[PinnedPull], caveats: Iterable[MergeCaveat], audience: Audience) -> set[str]:
+def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], audience: Audience) -> set[str]:
     """Return a key for each warning of a list. One about a pull request is new again with each commit."""
     heads = {pinned.pull: pinned.head for pinned in pulls}
-    warnings = [(caveat.item, f"{caveat.why} {caveat.comment.id if caveat.comment else ''}") for caveat in caveats]
+    warnings = [
+        (finding.item, f"{finding.kind} {finding.version}")
+        for finding in findings
+        if finding.item and finding.kind not in _KINDS_WITHOUT_OWN_KEY
+    ]
     for pinned in pulls:
-        if findings := digest_findings(pinned, audience.state):
-            warnings.append((pinned.pull, findings))
+        if digest := digest_findings(pinned, audience.state):
+            warnings.append((pinned.pull, digest))
         if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
             warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
     keys = {_make_key(f"{item.repo}#{item.number} {heads.get(item)} {warning}") for item, warning in warnings}

@@ -1,10 +1,15 @@
-"""Reads what verdicts need from the state and the stored texts."""
+"""Reads the findings about commits, and what they are made from, from the state and the stored texts."""
+
+import json
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
-from bot.findings.of_commits import JudgedCommit
+from bot.findings.finding import Finding
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import list_commit_findings
 from bot.record.codec import decode_document
-from bot.record.proof import CommitProof
+from bot.record.plain import from_plain
+from bot.record.proof import CommitProof, ReviewFinding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_readings import get_branch_reading
 from bot.state.feature_tables.deliveries import (
@@ -15,8 +20,30 @@ from bot.state.feature_tables.deliveries import (
     list_standing_deliveries,
     map_weakening_commits,
 )
+from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
 from bot.state.model import State
+
+
+def list_issue_findings(
+    issue: IssueId, pull: IssueId, state: State, get_text: TextLookup, head: str | None = None
+) -> list[Finding]:
+    """List the findings about the work on ``issue`` in ``pull``, the most doubtful first.
+
+    ``head`` is the newest commit of ``pull``, if the caller knows it better than the state does.
+    """
+    head = state.head_commits.get(pull, "") if head is None else head
+    commits = list_judged_commits(issue, pull, state, get_text)
+    findings = list_commit_findings(commits, has_untested_commits=has_untested_commits(pull, head, state))
+    # A command about an issue finds its pull request only in the same repository.
+    target = issue if issue.repo == pull.repo else pull
+    return [replace(finding, item=pull, issue=issue, act_on=(target,)) for finding in findings]
+
+
+def read_plan_objections(review: PlanReview, get_text: TextLookup) -> tuple[ReviewFinding, ...] | None:
+    """Return what the reviewer of a plan objects to, or ``None`` if that was erased."""
+    text = get_text(review.findings) if review.findings else "[]"
+    return None if text is None else from_plain(tuple[ReviewFinding, ...], json.loads(text))
 
 
 def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:

@@ -1,0 +1,46 @@
+"""Lays out the warnings of a merge for a comment on GitHub. Pure."""
+
+from collections.abc import Iterable, Sequence
+from textwrap import indent
+
+from bot.basics.frozen import replace
+from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
+from bot.features.pulls.merging.texts import TEXTS
+from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
+from bot.findings.finding import Finding
+from bot.findings.markdown import render_remarks
+from bot.orchestrator.say.audience import Audience
+from bot.text.escape import quote_as_code
+from bot.text.plain import truncate_line
+
+MAX_QUOTE_CHARS = 300
+MAX_EVIDENCE_CHARS = 1_000
+MAX_TOTAL_EVIDENCE_CHARS = 10_000
+
+
+def render_warnings(warnings: Sequence[Finding], audience: Audience, *, in_review: bool = False) -> str:
+    """Render ``warnings`` below their title. Many items with the same words share a row.
+
+    A review has the reasons of the verdicts and the conversation further up, so it gets no evidence here.
+    """
+    worded: Iterable[WordedWarning] = word_warnings(warnings, audience, audience.language)
+    if in_review:
+        worded = dict.fromkeys(map(_shorten_for_review, worded))
+    room = min(MAX_TOTAL_EVIDENCE_CHARS // max(len(warnings), 1), MAX_EVIDENCE_CHARS)
+    rests = {row: row.words + _render_evidence(row, room, audience) for row in worded}
+    of_items = dict.fromkeys((row.item, rest) for row, rest in rests.items() if not row.anchor)
+    rows = render_remarks_once(of_items, audience)
+    rows += (f"{audience.render_item_link(row.item, row.anchor)} {rest}" for row, rest in rests.items() if row.anchor)
+    return render_titled_list(TEXTS[audience.language].warnings(), rows, audience, in_full=in_review)
+
+
+def _shorten_for_review(warning: WordedWarning) -> WordedWarning:
+    return replace(warning, words=warning.verdict_words or warning.words, details=())
+
+
+def _render_evidence(warning: WordedWarning, length: int, audience: Audience) -> str:
+    if warning.anchor:  # A person recognises their own comment best if no character of it is replaced.
+        return "".join(f"\n  > {quote_as_code(remark.quote, MAX_QUOTE_CHARS)}" for remark in warning.details)
+    details = (replace(remark, quote=truncate_line(remark.quote, MAX_QUOTE_CHARS)) for remark in warning.details)
+    evidence = render_remarks(details, audience.language, length)
+    return f"\n{indent(evidence, '  ')}" if evidence else ""

@@ -1,0 +1,218 @@
+"""Lists the findings about an issue, a pull request or a plan. No other code assembles them. Pure."""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.pulls.merging.comments.answers import list_answered_remarks
+from bot.features.pulls.merging.comments.report import CommentReport
+from bot.features.pulls.merging.listing import judge_completion
+from bot.features.pulls.merging.observed_findings import OBSERVED_KINDS, ObservedFinding
+from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
+from bot.features.pulls.merging.prediction import pin_stored_pulls
+from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind
+from bot.findings.stored import list_issue_findings, read_plan_objections
+from bot.orchestrator.inputs.reruns import needs_person_to_rerun
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.replies import list_standing_replies
+from bot.state.feature_tables.wishes import WishStage
+from bot.state.model import State
+from bot.text.hidden_text import strip_invisible_characters
+from bot.work.pulls import list_issues_worked_on
+from bot.work.wishes import list_wishes_above
+
+
+@dataclass(frozen=True, slots=True)
+class MergeScope:
+    """The pull requests that a merge of an item would take, and what is known of them beyond the state."""
+
+    pulls: Sequence[PinnedPull]
+    observed: Sequence[ObservedFinding] = ()
+    comments: CommentReport | None = None
+    """The comments as GitHub has just given them. Without them, only stored words are quoted."""
+
+
+@dataclass(frozen=True, slots=True)
+class UsersFinding(Finding):
+    """The finding that a library has users which its merge does not adapt."""
+
+    library: PinnedPull | None = None
+    unread: tuple[RepoId, ...] = ()
+    """The repositories whose manifests might name further users."""
+
+
+def foresee_scope(
+    item: IssueId,
+    prediction: MergePrediction,
+    audience: Audience,
+    observed: Sequence[ObservedFinding] = (),
+    comments: CommentReport | None = None,
+) -> MergeScope:
+    """Return what a bare request to merge ``item`` would cover, from what ecos has read and from ``observed``."""
+    missing, _ = judge_completion(item, prediction.listed, prediction.left_out, audience)
+    return MergeScope(pin_known_pulls(prediction.listed, audience), (*observed, *missing), comments)
+
+
+def pin_known_pulls(listed: Iterable[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
+    """Return ``listed`` as a bare request would have them. GitHub may list one that ecos has not read yet."""
+    known = [pull for pull in listed if pull in audience.state.items and audience.can_see_item(pull)]
+    return pin_stored_pulls(known, audience)
+
+
+def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
+    """List the findings about ``scope`` that ``audience`` may know of, the most doubtful first."""
+    pulls = {pinned.pull: pinned for pinned in scope.pulls if audience.can_see_item(pinned.pull)}
+    issues = {pull: sorted(list_issues_worked_on(pull, audience.state, with_inferred=True)) for pull in pulls}
+    observed = [*_list_observed(scope, audience)]
+    missing = [finding.item for finding in observed if finding.item and finding.kind is FindingKind.MISSING]
+    questions = [*_list_questions((*pulls, *(issue for pull in pulls for issue in issues[pull]), *missing), audience)]
+    unchanged = {finding.item for finding in questions if finding.kind is FindingKind.NO_CHANGE}
+    findings = [
+        *(finding for pull in pulls for finding in _list_work_findings(pulls[pull], issues[pull], audience)),
+        *_list_plan_objections(pulls, audience),
+        *questions,
+        *filter(None, (find_pending_change(pull, audience.state) for pull in pulls)),
+        *_list_open_wishes(pulls, audience.state),
+        *_list_answers_without_change(pulls, scope.comments, audience),
+        *(finding for finding in observed if not (finding.kind is FindingKind.MISSING and finding.item in unchanged)),
+        *filter(None, (find_rerun_by_hand(pull, audience.state) for pull in pulls)),
+        *_list_new_sources(pulls.values()),
+        *_list_outside_users(pulls.values(), audience),
+    ]
+    visible = (finding for finding in findings if finding.item and audience.can_see_item(finding.item))
+    return sorted(dict.fromkeys(visible), key=lambda finding: finding.kind.weight.verdict.rank)
+
+
+def list_warnings(scope: MergeScope, audience: Audience) -> list[Finding]:
+    """Select the findings that a merge warns of. All that is worth a look is among them."""
+    return [finding for finding in list_findings(scope, audience) if finding.kind.weight.is_warning]
+
+
+def find_pending_change(pull: IssueId, state: State) -> Finding | None:
+    """Find why ``pull`` is still to be changed or tested, such as a running repair or requested changes."""
+    if any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()):
+        return Finding(FindingKind.REPAIR_RUNS, pull)
+    requested = {request.flaw for request in list_open_repair_requests(pull, state)}
+    if requested & {RepairReason.CHANGES, RepairReason.ASKED}:
+        return Finding(FindingKind.CHANGES_REQUESTED, pull)
+    if RepairReason.DEPENDENCY_CHANGED in requested:
+        return Finding(FindingKind.RETEST_DUE, pull)
+    return Finding(FindingKind.REPAIR_DUE, pull) if list_repair_causes(pull, state) else None
+
+
+def find_rerun_by_hand(pull: IssueId, state: State) -> Finding | None:
+    """Find a check of ``pull`` that failed without its dependency, and that only a person can run again."""
+    for run in list_failed_head_runs(pull, state):
+        if not needs_person_to_rerun(pull, run, state):
+            continue
+        cause = blame_failure(run)
+        if cause is CheckFailureCause.DEPENDENCY_MERGED:
+            return Finding(FindingKind.RERUN_DUE, pull, page_path=run.page_path)
+        # The commit that moves a pin starts CI by itself.
+        has_pins = list_unmoved_pins(pull, state.head_commits.get(pull, ""), state)
+        if cause is CheckFailureCause.DEPENDENCY_UNMERGED and not has_pins:
+            return Finding(FindingKind.RERUN_LATER, pull, page_path=run.page_path)
+    return None
+
+
+def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
+    for issue in filter(audience.can_see_item, issues):
+        yield from list_issue_findings(issue, pinned.pull, audience.state, audience.words, pinned.head)
+
+
+def _list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
+    """Yield the objections of the newest review of each plan that covers one of ``pulls``."""
+    for plan, review in sorted(PLAN_REVIEWS.of(audience.state).items(), key=lambda row: row[0]):
+        if review.stage is not PlanReviewStage.DONE or all(pull not in pulls for pull, _ in review.heads):
+            continue
+        if objections := read_plan_objections(review, audience.words):
+            yield Finding(
+                FindingKind.PLAN_REVIEWER_OBJECTS,
+                plan,
+                version=review.findings or "",
+                objections=objections,
+                sources=review.repos,
+                act_on=(plan,),
+            )
+
+
+def _list_questions(items: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
+    for item in items:
+        if audience.is_open(item) and (question := find_open_question(item, audience.state)):
+            kind = FindingKind.NO_CHANGE if question.unchanged_in else FindingKind.QUESTION
+            words = strip_invisible_characters(audience.words(question.text) or "")
+            yield Finding(kind, item, version=question.text, agent_words=words, act_on=(item,))
+
+
+def _list_open_wishes(pulls: Collection[IssueId], state: State) -> Iterator[Finding]:
+    for plan, wish in list_wishes_above(pulls, state):
+        if wish.is_with_planner:
+            yield Finding(FindingKind.WISH_WITH_PLANNER, plan)
+        elif wish.stage is WishStage.PROPOSED:
+            yield Finding(FindingKind.WISH_PROPOSED, plan)
+        elif wish.is_unanswered or wish.pending:
+            yield Finding(FindingKind.WISH_UNANSWERED, plan)
+
+
+def _list_answers_without_change(
+    pulls: Iterable[IssueId], report: CommentReport | None, audience: Audience
+) -> Iterator[Finding]:
+    """Yield the remarks that an agent has answered with words alone."""
+    for pull in pulls:
+        for reply in list_standing_replies(pull, audience.state):
+            item = reply.issue if reply.issue.repo == pull.repo else pull
+            # A remark from the terminal may never have been on GitHub.
+            remarks = [] if audience.where else list_answered_remarks(reply, pull, report, audience)
+            words = audience.words(reply.attempt.reply) if reply.attempt.reply else None
+            yield Finding(
+                FindingKind.ANSWERED_UNCHANGED,
+                item,
+                person_words=tuple(remarks),
+                agent_words=strip_invisible_characters(words or ""),
+                act_on=(item,),
+            )
+
+
+def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
+    fresh_words = {comment.id: comment.text for comment in scope.comments.comments} if scope.comments else {}
+    for observed in scope.observed:
+        if observed.why not in OBSERVED_KINDS:
+            continue
+        if (cited := observed.comment) is None:
+            yield Finding(observed.why, observed.item)
+            continue
+        words = fresh_words.get(cited.id) or (audience.words(cited.text) if cited.text else None)
+        yield Finding(
+            observed.why,
+            observed.item,
+            comment=cited.id,
+            version=str(cited.id),
+            login=cited.login,
+            person_words=(words,) if words else (),
+            act_on=cited.send_to,
+        )
+
+
+def _list_new_sources(pulls: Iterable[PinnedPull]) -> Iterator[Finding]:
+    for pinned in pulls:
+        if pinned.trial and any(change.has_new_source for change in pinned.trial.changes):
+            yield Finding(FindingKind.NEW_SOURCE, pinned.pull)
+
+
+def _list_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> Iterator[Finding]:
+    libraries = [pinned for pinned in pulls if not pinned.is_for_side_branch]
+    unread = map_unread_repos([pinned.pull for pinned in libraries], audience)
+    for pinned in libraries:
+        if pinned.pull in unread or has_users_to_name(pinned, audience):
+            yield UsersFinding(
+                FindingKind.OUTSIDE_USERS, pinned.pull, library=pinned, unread=tuple(unread.get(pinned.pull, ()))
+            )

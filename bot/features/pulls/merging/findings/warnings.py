@@ -1,0 +1,87 @@
+"""Words the warnings of a merge for one reader. Terminal, pages and threads only lay them out. Pure."""
+
+from collections.abc import Collection, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language, RepoId
+from bot.features.pulls.merging.comments.sending import format_sending_command
+from bot.features.pulls.merging.findings.listing import UsersFinding
+from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind, Weight
+from bot.findings.remark import Remark
+from bot.findings.wording import TEXTS, word_finding
+from bot.orchestrator.say.audience import Audience
+from bot.record.comment import build_comment_anchor
+from bot.state.views import get_issue_ref
+from bot.text.templates import Markdown
+
+MAX_SENDING_COMMANDS = 3
+
+
+@dataclass(frozen=True, slots=True)
+class WordedWarning:
+    """A warning in words."""
+
+    kind: FindingKind
+    item: IssueId
+    anchor: str
+    """The place in the item's thread that it is about, or empty."""
+    words: str
+    """What happened and the next step, as the rest of a sentence that begins with the item's name."""
+    details: tuple[Remark, ...]
+    """The evidence, if the reader may see it."""
+    verdict_words: str
+    """A short form for a view that gives the verdicts with their reasons. It is empty if no verdict has it."""
+
+
+def word_warnings(
+    warnings: Sequence[Finding], audience: Audience, language: Language, readable: Collection[RepoId] | None = None
+) -> list[WordedWarning]:
+    """Word ``warnings``. Several in a row with the same next step give it once, at the end.
+
+    ``readable`` has the repositories whose code a viewer of the dashboard may read. For others, ``audience`` says that.
+    """
+    may_read = audience.may_read_code if readable is None else readable.__contains__
+    steps = [(warning.item, _word_next_step(warning, audience, language)) for warning in warnings]
+    worded = []
+    for position, warning in enumerate(warnings):
+        assert warning.item is not None
+        finding = word_finding(warning, language)
+        verdict = _word_verdict(warning, language)
+        happened = finding.words
+        if isinstance(warning, UsersFinding) and warning.library:
+            happened = describe_outside_users(warning.library, warning.unread, audience, language)
+        is_step_repeated = steps[position + 1 : position + 2] == [steps[position]] and not warning.comment
+        sentences = (verdict, happened, "" if is_step_repeated else steps[position][1])
+        row = WordedWarning(
+            kind=warning.kind,
+            item=warning.item,
+            anchor=build_comment_anchor(warning.comment) if warning.comment else "",
+            words=" ".join(filter(None, map(str, sentences))),
+            details=finding.details if all(map(may_read, (warning.item.repo, *warning.sources))) else (),
+            verdict_words=verdict if warning.issue else "",
+        )
+        worded.append(row)
+    # A commit that weakens the tests of a whole pull request is a finding about each of its issues.
+    return [*dict.fromkeys(worded)]
+
+
+def _word_verdict(warning: Finding, language: Language) -> str:
+    weight = warning.kind.weight
+    return "" if weight is Weight.UNFINISHED else str(TEXTS[language].has_verdict(result=weight.verdict.value))
+
+
+def _word_next_step(warning: Finding, audience: Audience, language: Language) -> str:
+    assert warning.item is not None
+    targets = [*filter(audience.can_see_item, warning.act_on[:MAX_SENDING_COMMANDS])]
+    repository = audience.state.repositories[warning.item.repo].snapshot.name
+    step = TEXTS[language].next_step(
+        kind=warning.kind.value,
+        is_doubt=warning.kind.weight is Weight.DOUBT,
+        name=str(get_issue_ref(audience.state, targets[0] if targets else warning.item)),
+        commands=[format_sending_command(target, audience) for target in targets],
+        address=Markdown(f"{audience.pages}/{repository}/{warning.page_path}"),
+        is_comment=audience.where is not None,
+    )
+    return str(step)

@@ -1,0 +1,52 @@
+"""Defines a finding, and the verdict that a list of them gives."""
+
+from collections.abc import Iterable
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import CommentId, IssueId, RepoId
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.kinds import FindingKind, Verdict
+from bot.record.proof import ReviewFinding, UnpublishedChange
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """One thing that a person should know about work. Its ``kind`` says what happened, and how much that weighs."""
+
+    kind: FindingKind
+
+    # What it is about. A runner judges only the issue in hand, and so names neither an item nor an issue.
+    item: IssueId | None = None
+    """The pull request, issue or plan that a warning names."""
+    issue: IssueId | None = None
+    """The issue to whose verdict it counts. ``item`` is then the pull request with that work."""
+    commit: JudgedCommit | None = None
+    """The commit that gave it, unless it holds for the whole work."""
+    comment: CommentId | None = None
+    version: str = ""
+    """Tells it from an earlier finding of its kind about the same item, such as another question."""
+
+    # Its evidence
+    names: tuple[str, ...] = ()
+    """The tests, commands or folders that it is about."""
+    name_count: int = 0
+    """How many there are, if a proof may keep only some of them."""
+    unpublished: tuple[UnpublishedChange, ...] = ()
+    objections: tuple[ReviewFinding, ...] = ()
+    agent_words: str = ""
+    login: str = ""
+    person_words: tuple[str, ...] = ()
+    sources: tuple[RepoId, ...] = ()
+    """The repositories whose code the evidence may quote, besides that of ``item``."""
+
+    # The next step
+    act_on: tuple[IssueId, ...] = ()
+    """The items that the command of the next step can name. One of them is enough."""
+    page_path: str = ""
+    """The page on which the next step is done, below the address of the item's repository."""
+
+
+def decide_verdict(findings: Iterable[Finding]) -> Verdict:
+    """Return the verdict on an issue, which is the worst that its ``findings`` allow."""
+    verdicts = (finding.kind.weight.verdict for finding in findings)
+    return min(verdicts, key=lambda verdict: verdict.rank, default=Verdict.NOTHING_FOUND)

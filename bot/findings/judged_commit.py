@@ -1,0 +1,34 @@
+"""Defines what the findings about a runner's commit are made from. The bot sends it to runners too."""
+
+from bot.basics.frozen import dataclass
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedCommit:
+    """What a verdict needs to know about one commit that a runner pushed for the issue numbered ``issue``."""
+
+    issue: int
+    commit: str
+    proof: CommitProof | None = None
+    """``None`` if an older runner pushed it, or the text was erased."""
+    has_test_command: bool = True
+    is_repair: bool = False
+    broke_off: bool = False
+    only_in_workspace: bool = False
+    weakens_tests: bool = False
+    """Whether its earlier tests fail, and no later commit has restored them."""
+    precedes_foreign_commit: bool = False
+    """Whether somebody other than a runner has added a commit since the issue's work began."""
+
+    @property
+    def check(self) -> EarlierTestsCheck | None:
+        return self.proof.earlier_tests if self.proof else None
+
+    @property
+    def review(self) -> ModelReview | None:
+        return self.proof.review if self.proof else None
+
+    @property
+    def comparison(self) -> BaseComparison:
+        return (self.proof.comparison if self.proof else None) or BaseComparison()
