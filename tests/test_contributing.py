@@ -24,14 +24,14 @@ from tests.end_to_end.process import EcosProcess, run_ecos_serve, spawn_ecos, wa
 from tests.orchestrator.decider import Decider
 
 ROOT = Path(__file__).parents[1]
-FOLDER = "bot/features/wave"
+FOLDER = "bot/features/upkeep/wave"
 SLOW = {"ecos-deadline": "60000"}
 
 EDITS = (
     (
         "bot/features/feature_list.py",
         "\nfrom bot.orchestrator",
-        "\nfrom bot.features.wave.feature import WAVE\nfrom bot.orchestrator",
+        "\nfrom bot.features.upkeep.wave.feature import WAVE\nfrom bot.orchestrator",
     ),
     ("bot/features/feature_list.py", "\n)\n", "\n    WAVE,\n)\n"),
     (
