@@ -9,7 +9,8 @@ from urllib.parse import quote
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import CheckLevel, InstallationId, RepoName
 from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
-from bot.cli.checkup.registration import AskViaBot, extract_error_message, require_answer_body
+from bot.cli.checkup.registration import AskViaBot, require_answer_body
+from bot.github.error_message import extract_error_message
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.orchestrator.inputs.adoption import is_adopted
@@ -70,7 +71,7 @@ def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: I
         branch = repository.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
         answer = ask(path, installation)
-        if answer.get("status") == 403 and extract_error_message(answer).startswith("Upgrade to GitHub"):
+        if answer.get("status") == 403 and extract_error_message(answer.get("body")).startswith("Upgrade to GitHub"):
             return report_warning(subject, _FREE_PLAN_WARNING)
         required_apps = [*_list_required_app_ids(parse_shape(require_answer_body(answer), list[_BranchRule], "rules"))]
     except Outage as outage:

@@ -20,6 +20,7 @@ from bot.github.app_permissions import (
     InstallationGrant,
     find_missing_permissions,
 )
+from bot.github.error_message import extract_error_message
 from bot.github.objects import GitHubInstallation, GitHubShape, parse_shape, to_actor
 from bot.github.reader import App
 from bot.github.registration import APP_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, WEBHOOK_CONFIG_PATH
@@ -28,8 +29,6 @@ from bot.system.http_date import parse_http_instant
 LOW_RATE_LIMIT_SHARE = 0.1
 """The share of a rate limit below which the remaining requests give a warning."""
 
-MAX_QUOTED_CHARACTERS = 200
-"""The number of characters of GitHub's error message that a finding quotes."""
 
 GitHubAnswer = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
@@ -273,12 +272,6 @@ def require_answer_body(answer: GitHubAnswer) -> Any:
     if "reason" in answer:
         raise Outage(f"GitHub gave no answer ({answer['reason']})")
     if answer.get("status") != 200:
-        quote = f" ({message[:MAX_QUOTED_CHARACTERS]})" if (message := extract_error_message(answer)) else ""
+        quote = f" ({message})" if (message := extract_error_message(answer.get("body"))) else ""
         raise Outage(f"GitHub answered {answer.get('status')}{quote}")
     return answer.get("body")
-
-
-def extract_error_message(answer: GitHubAnswer) -> str:
-    """Return the error message in GitHub's answer, or an empty string if it has none."""
-    body = answer.get("body")
-    return str(body.get("message", "")) if isinstance(body, dict) else ""

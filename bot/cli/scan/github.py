@@ -12,6 +12,7 @@ from bot.basics.errors import BrokenInvariant, Outage
 from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.cli.output.times import format_output_time
 from bot.config.user_token import SIGN_IN_ADVICE
+from bot.github.error_message import extract_error_message
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import find_repository_in_path, is_repository_blocked
@@ -165,15 +166,9 @@ class ReadOnlyGitHub:
                 f"GitHub refuses the token from {self.token_source}, which may have expired: {remedy}"
             )
         sso = answer.headers.get("x-github-sso", "")
-        if answer.status == 403 and (sso or "SAML" in extract_error_message(answer)):
+        if answer.status == 403 and (sso or "SAML" in extract_error_message(answer.body)):
             location = url_match[1] if (url_match := _SSO_URL.search(sso)) else "the token's settings on GitHub"
             raise ScanInterrupted(
                 f"The organization requires SSO for the token from {self.token_source}: authorize it at {location}"
             )
         return answer
-
-
-def extract_error_message(answer: GitHubAnswer) -> str:
-    """Return the ``message`` in GitHub's answer as one short line, or an empty string if it has none."""
-    message = answer.body.get("message") if isinstance(answer.body, dict) else None
-    return " ".join(message.split())[:200] if isinstance(message, str) else ""

@@ -8,9 +8,10 @@ from urllib.parse import urlsplit
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import FOREVER, InstallationId, Instant, RepoName
 from bot.cli.client.targets import ScanTarget
-from bot.cli.scan.github import ReadOnlyGitHub, extract_error_message
+from bot.cli.scan.github import ReadOnlyGitHub
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.github import reader
+from bot.github.error_message import extract_error_message
 from bot.github.objects import GitHubOwner, GitHubRepository, parse_shape, to_instant
 from bot.github.port import Call, GitHubAnswer
 from bot.github.user_token import is_read_only
@@ -135,7 +136,7 @@ class RepositoryFinder:
             raise UserMistake(f"GitHub has blocked the {subject}: its page on GitHub says why")
         if answer.status != 404:
             raise UserMistake(
-                f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer)}): "
+                f"GitHub refuses the {subject} ({answer.status} {extract_error_message(answer.body)}): "
                 "check what the token may read"
             )
         private_hint = (

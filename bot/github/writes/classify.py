@@ -12,6 +12,7 @@ from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant
+from bot.github.error_message import extract_error_message
 from bot.github.limits import is_rate_limited, read_retry_time
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import build_next_page_call
@@ -188,35 +189,10 @@ def _describe_failed_answer(answer: GitHubAnswer) -> str:
     """Return what an operator needs to fix a failure: the status, GitHub's own message, and the permission
     that GitHub requires.
     """
-    description = f"{answer.status} {_extract_error_message(answer)}".strip()[:MAX_REASON_LENGTH]
+    description = f"{answer.status} {extract_error_message(answer.body)}".strip()[:MAX_REASON_LENGTH]
     needed = answer.headers.get("x-accepted-github-permissions")
     return f"{description} (needs {needed})" if needed and answer.status in (403, 404) else description
 
 
 def _is_422_with_message(answer: GitHubAnswer, words: str) -> bool:
-    return answer.status == 422 and words in _extract_error_message(answer).lower()
-
-
-def _extract_error_message(answer: GitHubAnswer) -> str:
-    """Return GitHub's message and the details in ``errors``, as one line that is safe to print."""
-    body = answer.body if isinstance(answer.body, dict) else {}
-    message = str(body.get("message") or "")
-    errors = body.get("errors")
-    details = map(_format_error_detail, errors if isinstance(errors, list) else ())
-    extra_details = "; ".join(detail for detail in details if detail not in message)
-    return format_one_line(": ".join(filter(None, (message, extra_details))))
-
-
-def format_one_line(message: str) -> str:
-    """Return a message of GitHub as one line that is safe to print."""
-    return " ".join("".join(character if character.isprintable() else " " for character in message).split())
-
-
-def _format_error_detail(error: object) -> str:
-    match error:
-        case str(words) | {"message": str(words)}:
-            return words
-        case {"field": str(field), "code": str(code)}:
-            return f"{field} {code}"
-        case _:
-            return ""
+    return answer.status == 422 and words in extract_error_message(answer.body).lower()

@@ -3,6 +3,7 @@
 from typing import Any
 
 from bot.basics.errors import Outage
+from bot.github.error_message import format_one_line
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call
 from bot.github.writes.classify import (
@@ -10,7 +11,6 @@ from bot.github.writes.classify import (
     CallResult,
     CallSuccess,
     PermanentRefusal,
-    format_one_line,
     postpone_or_give_up,
     send_and_classify,
 )

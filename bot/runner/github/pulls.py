@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
+from bot.github.error_message import extract_error_message
 from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
@@ -134,7 +135,7 @@ class PullRequestClient:
         outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
         answer = require_answer(outcome, subject)
         if answer.status != 200:
-            raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
+            raise Outage(f"GitHub refused {subject} with {answer.status}: {extract_error_message(answer.body)}")
 
     async def find_or_open_pull(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
         """Return the pull request of ``branch``, or open a draft if it has none.
@@ -153,7 +154,7 @@ class PullRequestClient:
         outcome = await send_write(self.github, draft_call, find_pull)
         if (
             isinstance(outcome, GitHubAnswer)
-            and "draft pull requests are not" in _extract_error_message(outcome).lower()
+            and "draft pull requests are not" in extract_error_message(outcome.body).lower()
         ):
             outcome = await send_write(self.github, Call(None, "POST", path, body=payload), find_pull)
         if isinstance(outcome, GitHubAnswer) and outcome.status == 201:
@@ -166,7 +167,7 @@ class PullRequestClient:
         if outcome is None:
             raise Outage(f"GitHub no longer shows {subject}")
         answer = require_answer(outcome, subject)
-        raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
+        raise Outage(f"GitHub refused {subject} with {answer.status}: {extract_error_message(answer.body)}")
 
     async def _fetch_pull(self, pull: IssueRef) -> _SinglePullResponse | None:
         call = Call(None, "GET", f"{build_repository_path(pull.repo)}/pulls/{pull.number}")
@@ -226,7 +227,7 @@ class PullRequestClient:
             return
         answer = require_answer(outcome, subject)
         if answer.status != 200:
-            raise Outage(f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}")
+            raise Outage(f"GitHub refused {subject} with {answer.status}: {extract_error_message(answer.body)}")
 
     async def find_branch_pull(self, repo: RepoName, branch: str) -> PullRequest | None:
         """Return the open pull request of ``branch``, or else its newest one, or None if it has none."""
@@ -250,14 +251,6 @@ async def list_open_heads(github: GitHub, repo: RepoName, prefix: str) -> list[s
         for pull in pulls or ()
         if pull.head.ref.startswith(prefix) and pull.head.repo is not None and pull.head.repo == pull.base.repo
     ]
-
-
-def _extract_error_message(answer: GitHubAnswer) -> str:
-    """Return GitHub's error message from ``answer``, together with its messages about single fields."""
-    body = answer.body if isinstance(answer.body, dict) else {}
-    errors = body["errors"] if isinstance(body.get("errors"), list) else []
-    messages = (error.get("message") if isinstance(error, dict) else error for error in (body, *errors))
-    return "; ".join(" ".join(message.split()) for message in messages if isinstance(message, str))[:300]
 
 
 def _is_safe_clone_url(api_url: str, clone_url: str) -> bool:
