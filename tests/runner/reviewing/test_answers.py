@@ -8,8 +8,8 @@ from bot.basics.errors import Misconfigured
 from bot.crews.strict_json import MalformedJson
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.agents.profiles import load_profile
+from bot.runner.attempt.reviewing.answer import read_review_answer, verify_places
 from bot.runner.attempt.reviewing.prompt import ReviewMaterial, render_review_prompt
-from bot.runner_api.review_answer import read_review_answer, verify_places
 from bot.text.agent_reports import split_off_objection
 
 

@@ -13,7 +13,7 @@ from bot.findings.wording import WordedVerdict, word_answers, word_finding, word
 from bot.github.writes.check_run import MAX_ANNOTATIONS_PER_REQUEST, Annotation, CheckRun, Conclusion
 from bot.orchestrator.say.audience import Audience
 from bot.record.proof import CriterionStatus
-from bot.runner_api.review_answer import split_place
+from bot.text.code_places import split_place
 from bot.text.disarm import disarm_text, quote_disarmed
 from bot.text.templates import Markdown, MessageTemplates
 

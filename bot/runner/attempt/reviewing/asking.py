@@ -10,16 +10,16 @@ from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.readings import ANSWER_FILE, ReadingOrder
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.attempt.reviewing.booking import NotReviewed
-from bot.runner.attempt.reviewing.prompt import render_correction_prompt
-from bot.runner.reading.agent import ReadingAgent
-from bot.runner_api.review_answer import (
+from bot.runner.attempt.reviewing.answer import (
     LineCounts,
     list_named_paths,
     list_unproven_criteria,
     read_review_answer,
     verify_places,
 )
+from bot.runner.attempt.reviewing.booking import NotReviewed
+from bot.runner.attempt.reviewing.prompt import render_correction_prompt
+from bot.runner.reading.agent import ReadingAgent
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_ANSWERS = 2

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 
 from bot.basics.frozen import replace
 from bot.record.proof import ModelReview
+from bot.runner.attempt.reviewing.answer import list_named_paths
 from bot.runner.git.diff import FileChange, list_hunks, read_diff, read_patch
 from bot.runner.git.program import Git
 from bot.runner.saved_reviews import SavedReviews
-from bot.runner_api.review_answer import list_named_paths
 
 
 async def carry_review_over(git: Git, saved: SavedReviews, *, start: str, tree: str) -> ModelReview | None:

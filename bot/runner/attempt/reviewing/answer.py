@@ -8,11 +8,10 @@ from bot.basics.frozen import replace
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson
 from bot.record.proof import MAX_PROOF_ROWS, CriterionAnswer, CriterionStatus, ModelReview, ReviewFinding
+from bot.text.code_places import split_place
 
 LineCounts = Mapping[str, int]
 """The number of lines in files of the reviewed commit, by path. A file that the change deletes has 0."""
-
-_PLACE = re.compile(r"(?P<path>.+?)(?:(?::|#L)(?P<line>[0-9]{1,9})(?:[-:]L?[0-9]{1,9})?)?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,14 +92,6 @@ def verify_places(review: ModelReview, line_counts: LineCounts) -> ModelReview:
     )
     findings = (replace(row, place=_verify_place(row.place, line_counts)) for row in review.findings)
     return replace(review, criteria=tuple(criteria), findings=tuple(findings))
-
-
-def split_place(place: str) -> tuple[str, int | None]:
-    """Return the path of ``place`` as git writes it, and its first line if it names one."""
-    match = _PLACE.fullmatch(place.strip("` \n").replace("\\", "/").removeprefix("./"))
-    if match is None:
-        return "", None
-    return match["path"], int(match["line"]) if match["line"] else None
 
 
 def _is_exact_place(place: str, line_counts: LineCounts) -> bool:
