@@ -191,7 +191,7 @@ class UnpublishedChange:
 
 @dataclass(frozen=True, slots=True)
 class CommitProof:
-    """All that a runner found out about one commit."""
+    """All that a runner found out about one commit. It travels whole from the tests to the verdict and the review."""
 
     earlier_tests: EarlierTestsCheck | None = None
     """``None`` if no test command ran."""

@@ -9,24 +9,16 @@ from bot.runner_api.pins import FailedCommand, PassedTests
 from bot.runner_api.runs import PushedWork
 
 
-class PlannedPush(NamedTuple):
-    """The part of its result that an attempt knows before it pushes."""
-
-    work: PushedWork
-    passed: PassedTests | None
-    broke_off: bool
-
-
 class AttemptResult(NamedTuple):
-    """How an attempt has ended."""
+    """How an attempt has ended. Before a push, the bot is told the result that it is to have."""
 
     ending: AgentAttemptEnding
     detail: str
     output: str = ""
     """Text for the next prompt: the output of the set-up or test command."""
     pull_request: int | None = None
-    broke_off: bool = False
-    """Whether what was pushed must not count as the answer to a request for changes."""
+    leaves_requests_open: bool = False
+    """Whether the push answers no request for changes, since its agent broke off or changed nothing."""
     give_back: tuple[int, ...] = ()
     """The claim tokens of the attempts that failed because of the same fault of the profile."""
     base: BaseCommit | None = None

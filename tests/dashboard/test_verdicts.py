@@ -63,7 +63,7 @@ class Night(PlanHarness):
             self.end(
                 job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.get_item_id(self.pull).number, delivered=work
             )
-        report = Report(profile=PROFILE, summary=summary, tests=[*tests], commit=commit, proof=proof)
+        report = Report(profile=PROFILE, summary=summary, tests=[*tests], commit=commit, proof=proof or CommitProof())
         self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
         self.settle()
         return commit

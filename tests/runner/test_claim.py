@@ -16,7 +16,7 @@ from bot.runner.attempt import claim as claim_module
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.folder import Folder, SavedAttempt
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner.result import AttemptResult
 from bot.runner_api.runs import BeatResult, EndResult, PushedWork, RunnerJob
 
 pytestmark = pytest.mark.anyio
@@ -192,14 +192,17 @@ async def test_tokens_are_masked_in_events_and_reach_the_bot_only_as_fingerprint
 async def test_push_is_announced_to_a_bot_that_takes_that_and_once_begun_is_not_stopped(harness, takes_pushes):
     harness.answers.append(BeatResult())
     claim = harness.claim(takes_pushes=takes_pushes, takes_results=takes_pushes)
-    push = PlannedPush(PushedWork(branch="ecos/1", commit="head"), passed="passed", broke_off=True)
+    work = PushedWork(branch="ecos/1", commit="head")
+    push = AttemptResult(Ending.PULL_REQUEST, "", delivered=work, passed="passed", leaves_requests_open=True)
 
     await claim.ensure_still_valid(push)
     claim.is_publishing = True
     claim.stop(Ending.STOPPED, "too late")
 
     (beat,) = harness.requests
-    assert (beat.pushing, beat.passed, beat.broke_off) == (push if takes_pushes else (None, None, False))
+    assert (beat.pushing, beat.passed, beat.broke_off) == (
+        (work, "passed", True) if takes_pushes else (None, None, False)
+    )
     assert not claim.stopped.done()
 
 

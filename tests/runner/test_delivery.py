@@ -12,13 +12,13 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
-from bot.record.proof import ModelReview, ReviewFinding, UnpublishedChange, UnpublishedReason
+from bot.record.proof import CommitProof, ModelReview, ReviewFinding, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.git.intent import WorkIntent
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing import delivery
-from bot.runner.publishing.delivery import WorkEvidence, build_commit_message, open_or_update_pull
+from bot.runner.publishing.delivery import build_commit_message, build_report, open_or_update_pull
 from bot.runner.publishing.joint_description import JoinedIssues
 from bot.runner_api.runs import JointBranchTarget, RunnerJob
 from tests.runner.agents.jobs import build_agent_job
@@ -40,9 +40,7 @@ class Scene:
         self.status = 201
         launch = build_agent_job(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
         ref = IssueRef(RepoName("acme", "api"), 1)
-        self.workspace: Any = SimpleNamespace(
-            published_commit="a" * 40, ref=ref, branch="ecos/1", path=launch.workspace, get_intent=WorkIntent
-        )
+        self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace, get_intent=WorkIntent)
         self.parts = RunnerParts(
             profile=launch.profile,
             bot=cast("Any", None),
@@ -69,8 +67,10 @@ class Scene:
         file.parent.mkdir(exist_ok=True)
         file.write_text(text, "utf-8")
 
-    async def deliver(self, job: RunnerJob, issue: str = "", **evidence: Any) -> None:
-        await open_or_update_pull(self.parts, job, self.workspace, {"text": issue}, WorkEvidence(**evidence))
+    async def deliver(self, job: RunnerJob, issue: str = "", template: str = "", **proof: Any) -> None:
+        self.workspace.read_pull_template = returning(template)
+        report = build_report(self.parts, job, self.workspace, CommitProof(**proof), commit="a" * 40)
+        await open_or_update_pull(self.parts, job, self.workspace, {"text": issue}, report)
 
 
 async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(tmp_path: Path) -> None:

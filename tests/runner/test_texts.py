@@ -143,7 +143,7 @@ def test_harmless_pull_request_template_is_included_unchanged() -> None:
 @pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
 def test_description_and_comment_of_interrupted_work_start_with_a_warning(language: str, word: str) -> None:
     for write in (render_pull_description, render_update_comment):
-        text = write(job(language=language), Report(profile="a", broke_off=True))
+        text = write(job(language=language), Report(profile="a", proof=CommitProof(broke_off=True)))
 
         assert word in text.splitlines()[0]
         assert word not in write(job(language=language), Report(profile="a"))

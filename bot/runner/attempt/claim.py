@@ -16,7 +16,7 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.attempt.transcript import TranscriptSender
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner.result import AttemptResult
 from bot.runner_api import runs
 from bot.runner_api.operations import BEAT, END
 from bot.system.tasks import wait_for
@@ -132,25 +132,22 @@ class AttemptClaim:
     async def end(self, result: AttemptResult) -> None:
         """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
         await self.transcript.send_rest(timeout_seconds=2)
-        profile_name = self._parts.profile.name
-        token = self.job.token
-        pull = result.pull_request
         request = runs.End(
-            profile_name,
-            token,
-            result.ending,
-            self.seconds_used,
-            self.dollars_spent,
-            pull,
-            self.transcript.tail,
-            result.broke_off,
-            result.give_back,
-            result.delivered if self.job.takes_delivery else None,
-            result.passed if self.job.takes_results else None,
-            result.failed_command if self.job.takes_results else None,
-            result.reply,
-            result.unpublished,
-            result.workflow_diff,
+            profile=self._parts.profile.name,
+            token=self.job.token,
+            ending=result.ending,
+            seconds=self.seconds_used,
+            dollars=self.dollars_spent,
+            pull_request=result.pull_request,
+            output=self.transcript.tail,
+            broke_off=result.leaves_requests_open,
+            give_back=result.give_back,
+            delivered=result.delivered if self.job.takes_delivery else None,
+            passed=result.passed if self.job.takes_results else None,
+            failed_command=result.failed_command if self.job.takes_results else None,
+            reply=result.reply,
+            unpublished=result.unpublished,
+            workflow_diff=result.workflow_diff,
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
@@ -159,7 +156,7 @@ class AttemptClaim:
                 f". The agent reported no cost, so ecos assumes ${answer.assumed_dollars:.2f}, "
                 "which is all that it was allowed to spend"
             )
-        if self.unpublished_work_path and pull is None and self.unpublished_work_path not in detail:
+        if self.unpublished_work_path and result.pull_request is None and self.unpublished_work_path not in detail:
             detail += f". The work is kept in {self.unpublished_work_path}"
         self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
         # The bot may have been away until now, or much was left.
@@ -202,7 +199,7 @@ class AttemptClaim:
                     self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
 
     async def _send_heartbeat(
-        self, *, retry: bool = False, text_digest: str = "", push: PlannedPush | None = None
+        self, *, retry: bool = False, text_digest: str = "", push: AttemptResult | None = None
     ) -> str:
         """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
 
@@ -222,7 +219,7 @@ class AttemptClaim:
             push.passed if push and self.job.takes_results else None,
         )
         if push and self.job.takes_pushes:
-            heartbeat = structs.replace(heartbeat, pushing=push.work, broke_off=push.broke_off)
+            heartbeat = structs.replace(heartbeat, pushing=push.delivered, broke_off=push.leaves_requests_open)
         seconds_alive = progress.alive
         spent = progress.dollars or 0
         answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
@@ -239,11 +236,11 @@ class AttemptClaim:
             self.stop(answer.stop, answer.message)
         return answer.stale
 
-    async def ensure_still_valid(self, push: PlannedPush | None = None) -> None:
+    async def ensure_still_valid(self, push: AttemptResult | None = None) -> None:
         """Raise CancelledError if the claim has ended, or the issue has changed since the work was done.
 
         This first waits until the bot has caught up with GitHub. Before a push, it raises Outage if GitHub
-        does not show the issue. ``push`` is what the bot must know before that push.
+        does not show the issue. ``push`` is the result that the attempt will have if that push succeeds.
         """
         text_digest = ""
         if self.job.text_digest and self.stage in ("judge", "push"):

@@ -1,11 +1,10 @@
 """Checks and tests the work in a workspace, has it reviewed, and publishes it."""
 
 import time
-from dataclasses import replace
 
 from bot.basics.errors import Outage
+from bot.basics.frozen import replace
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import UnpublishedChange
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.held_workflows import hold_workflows
@@ -17,17 +16,18 @@ from bot.runner.folder import Stage
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.push_errors import ContentRefused, WorkflowsUnapproved
 from bot.runner.git.workspace import Workspace
+from bot.runner.github.pulls import PullRequest
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import (
-    WorkEvidence,
     build_commit_message,
+    build_report,
     describe_delivery,
     keep_report,
     open_or_update_pull,
 )
-from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.description import Report, get_earlier_unpublished
 from bot.runner.publishing.renaming import rename_pull
-from bot.runner.result import AttemptResult, PlannedPush
+from bot.runner.result import AttemptResult
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.pins import PassedTests
 
@@ -132,9 +132,7 @@ class WorkJudge:
                 return None
         except Outage as outage:  # The work has passed its check, so the agent is not the cause.
             return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
-        result = await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
-        is_published = result is not None and result.delivered is not None
-        return result._replace(broke_off=True) if result and is_published and is_idle else result
+        return await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
 
     async def _test_and_publish(
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, is_idle: bool
@@ -159,32 +157,51 @@ class WorkJudge:
             return None if await self._round.take_back(workspace, passed.detail) else passed
         self._round.keep_mend()
         if needs_only_tests:
-            detail = f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
-            result: AttemptResult | None = AttemptResult(
-                AgentAttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request
+            return AttemptResult(
+                AgentAttemptEnding.PULL_REQUEST,
+                f"{job.repository}#{job.pull_request} needs no change for its changed dependency",
+                pull_request=job.pull_request,
+                passed=self._describe_pass(workspace, workspace.head_commit, passed),
             )
-        else:
-            review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
-            if review and changes.edited and await self._round.is_due(review):
-                await self._branch_lock.release()
-                await self._round.run(workspace, surroundings, context, review)
+        review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
+        if review and changes.edited and await self._round.is_due(review):
+            await self._branch_lock.release()
+            await self._round.run(workspace, surroundings, context, review)
+            return None
+        if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
+            self._claim.begin_stage("push", "pushing")
+            if await workspace.rebase_onto_newest_tip():
                 return None
-            if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
-                self._claim.begin_stage("push", "pushing")
-                if await workspace.rebase_onto_newest_tip():
-                    return None
-            is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
-            evidence = replace(
-                await self._gather_evidence(workspace, unpublished, passed),
-                review=review,
-                merged_onto=workspace.head_commit if is_clean_merge else "",
-                diff_digest=await workspace.read_diff_digest(commit or workspace.published_commit),
-            )
-            await self._confirm_push(workspace, commit, passed, evidence, broke_off=evidence.broke_off or is_idle)
-            own_commit = commit or workspace.published_commit
-            keep_report(self._parts, job, workspace, context, evidence, commit=own_commit)
-            result = await self._publish(workspace, changes, commit, context, evidence)
-        return result and result._replace(passed=self._describe_pass(workspace, workspace.head_commit, passed))
+        own_commit = commit or workspace.published_commit
+        is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
+        proof = replace(
+            passed.proof,
+            broke_off=self._files.read_saved_attempt().broke_off,
+            unpublished=unpublished,
+            review=review,
+            merged_onto=workspace.head_commit if is_clean_merge else "",
+            diff_digest=await workspace.read_diff_digest(own_commit),
+        )
+        report = build_report(
+            self._parts,
+            job,
+            workspace,
+            proof,
+            commit=own_commit,
+            stand_ins=passed.surroundings.stand_ins,
+            only_in_workspace=passed.only_in_workspace,
+        )
+        result = AttemptResult(
+            AgentAttemptEnding.PULL_REQUEST,
+            detail="",
+            leaves_requests_open=proof.broke_off or is_idle,
+            delivered=describe_delivery(self._parts, job, workspace, report),
+            passed=self._describe_pass(workspace, commit or workspace.head_commit, passed),
+        )
+        await self._announce_push(result)
+        keep_report(self._parts, job, context, report)
+        pull = await self._publish(workspace, changes, commit, context, report)
+        return result._replace(detail=self._word_success(pull, report), pull_request=pull.number) if pull else None
 
     def _describe_pass(self, workspace: Workspace, commit: str, passed: PassedWork) -> PassedTests | None:
         if not self._parts.profile.test_commands_for(self._job.repository):
@@ -198,40 +215,19 @@ class WorkJudge:
         has_agent_worked = changes.edited or bool(self._files.read_saved_attempt().text_digest)
         return self._job.needs_repair == ("dependency-changed",) and not has_agent_worked
 
-    async def _gather_evidence(
-        self, workspace: Workspace, unpublished: tuple[UnpublishedChange, ...], passed: PassedWork
-    ) -> WorkEvidence:
-        stand_ins = passed.surroundings.stand_ins
-        return WorkEvidence(
-            broke_off=self._files.read_saved_attempt().broke_off,
-            unpublished=unpublished,
-            template="" if self._job.turn else await workspace.read_pull_template(),
-            stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
-            only_in_workspace=passed.only_in_workspace,
-            earlier_tests=passed.earlier_tests,
-            comparison=passed.comparison,
-            uncovered_folders=passed.uncovered_folders,
-            test_output=passed.test_output,
-        )
-
-    async def _confirm_push(
-        self, workspace: Workspace, commit: str, passed: PassedWork, evidence: WorkEvidence, *, broke_off: bool
-    ) -> None:
-        """Make sure that the work is still wanted, and tell the bot of it. ``commit`` is empty if GitHub has it.
+    async def _announce_push(self, result: AttemptResult) -> None:
+        """Make sure that the work is still wanted, and tell the bot the ``result`` that its push will have.
 
         The bot must know of the work before the push, since it may never hear how this attempt ends.
         """
         self._claim.begin_stage("push", "pushing")
-        work = describe_delivery(self._parts, self._job, workspace, commit or workspace.published_commit, evidence)
-        result = self._describe_pass(workspace, commit or workspace.head_commit, passed)
-        await self._claim.ensure_still_valid(PlannedPush(work, result, broke_off))
-        saved = self._files.read_saved_attempt()
-        self._files.save_attempt(replace(saved, is_announced=self._job.takes_pushes))
+        await self._claim.ensure_still_valid(result)
+        self._files.update_attempt(is_announced=self._job.takes_pushes)
 
     async def _publish(
-        self, workspace: Workspace, changes: CheckedChanges, commit: str, context: ContextReport, evidence: WorkEvidence
-    ) -> AttemptResult | None:
-        """Push the changes, and open or update the pull request.
+        self, workspace: Workspace, changes: CheckedChanges, commit: str, context: ContextReport, report: Report
+    ) -> PullRequest | None:
+        """Push ``commit``, which is empty if GitHub has the work, and open or update the pull request.
 
         Return None if the branch has changed on GitHub or a refused mend was taken back: tests are due again.
         """
@@ -251,16 +247,12 @@ class WorkJudge:
             self._claim.is_publishing = False
             await self._claim.ensure_still_valid()
             self._claim.is_publishing = True
-        pull = await open_or_update_pull(self._parts, self._job, workspace, context, evidence)
+        return await open_or_update_pull(self._parts, self._job, workspace, context, report)
+
+    def _word_success(self, pull: PullRequest, report: Report) -> str:
         detail = f"{'opened' if pull.created else 'updated'} {self._job.repository}#{pull.number}"
-        if evidence.broke_off:
+        if report.proof.broke_off:
             detail += ", although the agent broke off"
-        if evidence.only_in_workspace:
+        if report.only_in_workspace:
             detail += ". It was tested only in the agent's workspace, since the base fails in a fresh checkout too"
-        return AttemptResult(
-            AgentAttemptEnding.PULL_REQUEST,
-            detail,
-            pull_request=pull.number,
-            broke_off=evidence.broke_off,
-            delivered=describe_delivery(self._parts, self._job, workspace, workspace.published_commit, evidence),
-        )
+        return detail

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, EarlierTestsCheck
+from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, CommitProof, EarlierTestsCheck
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -38,15 +38,8 @@ class PassedWork:
     surroundings: Surroundings
     judgement: Judgement = Judgement(SuiteRun())
     only_in_workspace: bool = False
-    earlier_tests: EarlierTestsCheck | None = None
-    """``None`` without a test command, and if a repair has no commit to publish."""
-    comparison: BaseComparison | None = None
-    uncovered_folders: tuple[str, ...] = ()
-
-    @property
-    def test_output(self) -> str:
-        """The end of what the commit's own tests wrote."""
-        return self.judgement.run.output
+    proof: CommitProof = CommitProof()
+    """What the tests have shown. It lacks the earlier tests if a repair has no commit to publish."""
 
 
 class WorkTester:
@@ -207,14 +200,13 @@ class WorkTester:
         if check and check.changed_files and not check.agent_reason:
             summary = self._parts.get_agent_summary(self._job)
             check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn))
-        return PassedWork(
-            extra_runs.surroundings,
-            judgement,
-            only_in_workspace=only_in_workspace,
+        proof = CommitProof(
             earlier_tests=check,
+            test_output=judgement.run.output,
             comparison=_summarize_for_review(judgement, start),
             uncovered_folders=await self._find_uncovered_folders(extra_runs) if check else (),
         )
+        return PassedWork(extra_runs.surroundings, judgement, only_in_workspace=only_in_workspace, proof=proof)
 
     async def _find_uncovered_folders(self, extra_runs: ExtraRuns) -> tuple[str, ...]:
         workspace = extra_runs.workspace

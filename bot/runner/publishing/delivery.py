@@ -1,26 +1,20 @@
 """Presents pushed work to people, by writing its commit message and opening or updating its pull request."""
 
 import re
-from dataclasses import dataclass
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
 from msgspec.structs import replace
 
+from bot.basics import frozen
 from bot.basics.vocabulary import IssueRef
-from bot.record.proof import (
-    MAX_COMMAND_CHARS,
-    BaseComparison,
-    CommitProof,
-    EarlierTestsCheck,
-    ModelReview,
-    UnpublishedChange,
-    clean_proof,
-)
+from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
+from bot.runner.libraries.stand_ins import PinnedSibling
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.description import (
     Report,
@@ -39,29 +33,6 @@ from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
 
 
-@dataclass(frozen=True, slots=True)
-class WorkEvidence:
-    """What the attempt knows about the work that it pushed."""
-
-    broke_off: bool = False
-    """Whether the last agent that changed anything did not finish."""
-    unpublished: tuple[UnpublishedChange, ...] = ()
-    template: str = ""
-    """The repository's template for pull requests."""
-    stand_ins: tuple[str, ...] = ()
-    """The siblings that stood in for pinned packages, each with its commit."""
-    only_in_workspace: bool = False
-    earlier_tests: EarlierTestsCheck | None = None
-    comparison: BaseComparison | None = None
-    uncovered_folders: tuple[str, ...] = ()
-    test_output: str = ""
-    """The end of what the commit's own tests wrote."""
-    review: ModelReview | None = None
-    merged_onto: str = ""
-    """The branch's earlier head, if the commit is a clean merge of the base that no agent wrote."""
-    diff_digest: str = ""
-
-
 def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> str:
     title, subject = _read_title_and_subject(parts, job, workspace)
     return render_commit_subject(_mask_title(parts, job), subject or title)
@@ -74,7 +45,7 @@ def _read_title_and_subject(parts: RunnerParts, job: RunnerJob, workspace: Works
 
 
 async def open_or_update_pull(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport, evidence: WorkEvidence
+    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport, report: Report
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
 
@@ -82,9 +53,8 @@ async def open_or_update_pull(
     has edited is ever rewritten.
     """
     secrets = parts.gather_secrets(job)
-    report = _build_report(parts, job, workspace, evidence, workspace.published_commit)
     issue = _mask_text(secrets, context.get("text") or "")
-    template = _mask_text(secrets, evidence.template)
+    template = "" if job.turn else _mask_text(secrets, await workspace.read_pull_template())
     title = render_pull_title(_mask_title(parts, job), *_read_title_and_subject(parts, job, workspace))
     if job.joint and not job.turn:
         frame = mark_own_title(render_joint_pull_footer(job, template), title)
@@ -121,33 +91,21 @@ async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Repo
         await post_report(parts, job, report, pull)
 
 
-def keep_report(
-    parts: RunnerParts,
-    job: RunnerJob,
-    workspace: Workspace,
-    context: ContextReport,
-    evidence: WorkEvidence,
-    *,
-    commit: str,
-) -> None:
-    """Save the section or the comment that is to describe ``commit``. Call it before the push."""
-    report = _build_report(parts, job, workspace, evidence, commit)
+def keep_report(parts: RunnerParts, job: RunnerJob, context: ContextReport, report: Report) -> None:
+    """Save ``report`` if it is to become a section or a comment. Call it before the push."""
     is_needed = has_news(job, report) if job.turn else job.joint is not None
     if is_needed:
         issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
         public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
-        save_report(parts.folder, SavedReport(public_job, commit, report, issue))
+        save_report(parts.folder, SavedReport(public_job, report.commit, report, issue))
 
 
-def describe_delivery(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, evidence: WorkEvidence
-) -> PushedWork:
-    """Return the branch, commit, summary, tests and proof of a push, which the bot stores for the review."""
-    report = _build_report(parts, job, workspace, evidence, commit)
+def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace, report: Report) -> PushedWork:
+    """Return the part of ``report`` that the bot stores for the review, as far as its version accepts it."""
     log = parts.folder.get_issue_files(job.item).log
     return PushedWork(
         branch=workspace.branch,
-        commit=commit,
+        commit=report.commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
         tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
         proof=report.proof if job.takes_proof else None,
@@ -162,9 +120,17 @@ def sanitize_text(parts: RunnerParts, job: RunnerJob, workspace: Workspace, text
     return _shorten_paths(relative, Path(home_folder), "~")
 
 
-def _build_report(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, evidence: WorkEvidence, commit: str
+def build_report(
+    parts: RunnerParts,
+    job: RunnerJob,
+    workspace: Workspace,
+    proof: CommitProof,
+    *,
+    commit: str,
+    stand_ins: Sequence[PinnedSibling] = (),
+    only_in_workspace: bool = False,
 ) -> Report:
+    """Return all that people and the bot are told about ``commit``, with secrets masked."""
     clean = partial(sanitize_text, parts, job, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
     commands = [
@@ -176,30 +142,26 @@ def _build_report(
         is_script=parts.profile.script,
         summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
         tests=[*map(format_command, commands)],
-        broke_off=evidence.broke_off,
-        stand_ins=evidence.stand_ins,
-        only_in_workspace=evidence.only_in_workspace,
+        stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
+        only_in_workspace=only_in_workspace,
         commit=commit,
-        proof=clean_proof(_build_proof(job, evidence, commit), clean),
+        proof=clean_proof(_add_earlier_knowledge(job, commit, proof), clean),
     )
 
 
-def _build_proof(job: RunnerJob, evidence: WorkEvidence, commit: str) -> CommitProof:
-    """Return what is known about ``commit``. What an earlier attempt has found out about it stays."""
+def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> CommitProof:
+    """Return ``proof`` with what an earlier attempt has found out about ``commit``, and this one cannot repeat."""
     proofs = {row.commit: row.proof for row in job.judged_commits}
     if job.earlier_push:
         proofs[job.earlier_push.commit] = job.earlier_push.proof
     known = proofs.get(commit) or CommitProof()
-    return CommitProof(
-        earlier_tests=known.earlier_tests or evidence.earlier_tests,
-        test_output=evidence.test_output,
-        review=evidence.review or known.review,
-        merged_onto=evidence.merged_onto or known.merged_onto,
-        broke_off=evidence.broke_off,
-        comparison=evidence.comparison,
-        uncovered_folders=evidence.uncovered_folders if evidence.earlier_tests else known.uncovered_folders,
-        unpublished=known.unpublished or evidence.unpublished,
-        diff_digest=evidence.diff_digest,
+    return frozen.replace(
+        proof,
+        earlier_tests=known.earlier_tests or proof.earlier_tests,
+        review=proof.review or known.review,
+        merged_onto=proof.merged_onto or known.merged_onto,
+        uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
+        unpublished=known.unpublished or proof.unpublished,
     )
 
 

@@ -57,12 +57,11 @@ class Report:
     summary: str = ""
     tests: Sequence[str] = ()
     """The test commands that ran without a new failure."""
-    broke_off: bool = False
     stand_ins: Sequence[str] = ()
     """The siblings that stood in for pinned packages, each with its commit."""
     only_in_workspace: bool = False
     commit: str = ""
-    proof: CommitProof | None = None
+    proof: CommitProof = CommitProof()
     is_script: bool = False
 
 
@@ -75,7 +74,7 @@ def is_worth_comment(job: RunnerJob, report: Report) -> bool:
     """Return whether a repair gets a comment."""
     # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
     has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(job, job.judged_commits)
-    has_caveat = report.broke_off or report.only_in_workspace
+    has_caveat = report.proof.broke_off or report.only_in_workspace
     unpublished = {*get_unpublished_changes(_list_commits(job, report)[-1:])} - {*get_earlier_unpublished(job)}
     return bool(report.summary or unpublished or has_caveat or has_new_doubt)
 
@@ -127,9 +126,9 @@ def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
         proof=report.proof,
         has_test_command=bool(report.tests),
         is_repair=bool(job.turn),
-        broke_off=report.broke_off,
+        broke_off=report.proof.broke_off,
         only_in_workspace=report.only_in_workspace,
-        weakens_tests=report.proof is not None and report.proof.fails_earlier_tests,
+        weakens_tests=report.proof.fails_earlier_tests,
     )
     return add_commit(job.judged_commits, pushed)
 
@@ -149,7 +148,7 @@ def render_report_marker(job: RunnerJob, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
     # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
     # The empty lists keep the markers of earlier releases, which had two more fields.
-    caveats = (report.broke_off, report.stand_ins, report.only_in_workspace)
+    caveats = (report.proof.broke_off, report.stand_ins, report.only_in_workspace)
     fields = (job.turn, report.profile, report.summary, report.tests, (), *caveats, ())
     return render_agent_mark(hash_text(json.dumps(fields)))
 
@@ -158,7 +157,7 @@ def render_update_comment(job: RunnerJob, report: Report) -> str:
     """Return the comment that reports a push to a pull request that was open already."""
     texts = _get_texts(job)
     return _join_blocks(
-        texts.repair_broke_off() if report.broke_off else "",
+        texts.repair_broke_off() if report.proof.broke_off else "",
         _render_report(job, report, texts.updated_by(profile=report.profile, is_script=report.is_script)),
     )
 

@@ -1,10 +1,12 @@
 """Keeps the report of each push on disk, so that it can be written on GitHub after its attempt has ended."""
 
 import time
+from collections.abc import Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import msgspec
 
@@ -12,7 +14,7 @@ from bot.basics import frozen
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.findings.kinds import Verdict
-from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
+from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once
 from bot.runner.github.description_edits import edit_description
@@ -56,16 +58,21 @@ def read_report(path: Path) -> SavedReport | None:
     with suppress(OSError, msgspec.DecodeError):
         content = path.read_bytes()
         saved = msgspec.json.decode(content, type=SavedReport)
-        # The report of an earlier release does not name its commit itself, and has lists beside its proof.
-        fields = msgspec.json.decode(content)["report"]
-        changes = tuple(
-            UnpublishedChange(name, reason) for key, reason in _EARLIER_LISTS.items() for name in fields.get(key, ())
-        )
-        proof = saved.report.proof
-        if changes:
-            proof = frozen.replace(proof or CommitProof(), unpublished=changes)
-        return replace(saved, report=replace(saved.report, commit=saved.commit, proof=proof))
+        return replace(saved, report=_complete_older_report(saved, msgspec.json.decode(content)["report"]))
     return None
+
+
+def _complete_older_report(saved: SavedReport, fields: Mapping[str, Any]) -> Report:
+    """Return the report with what earlier releases kept elsewhere: its commit, and ``fields`` beside its proof."""
+    proof = saved.report.proof
+    if fields.get("broke_off"):
+        proof = frozen.replace(proof, broke_off=True)
+    changes = tuple(
+        UnpublishedChange(name, reason) for key, reason in _EARLIER_LISTS.items() for name in fields.get(key, ())
+    )
+    if changes:
+        proof = frozen.replace(proof, unpublished=changes)
+    return replace(saved.report, commit=saved.commit, proof=proof)
 
 
 async def post_report(

@@ -135,14 +135,14 @@ async def test_work_is_not_called_broken_off_once_a_later_agent_has_finished(att
 
     result = await attempt.run(second, token=11)
 
-    assert (result.ending, result.broke_off, result.delivered.proof.broke_off) == ("pull-request", False, False)
+    assert (result.ending, attempt.ended.broke_off, result.delivered.proof.broke_off) == ("pull-request", False, False)
 
 
 async def test_work_of_a_stopped_or_killed_runner_is_not_called_broken_off_once_an_agent_has_finished(attempt):
     attempt.files.save_attempt(SavedAttempt(9, "agent", before="base", error="the agent was interrupted"))
     attempt.workspace.record.commit = "work"
     result = await attempt.run("-")
-    assert (result.ending, result.broke_off) == ("pull-request", False)
+    assert (result.ending, attempt.ended.broke_off) == ("pull-request", False)
 
 
 async def test_runner_that_restarts_right_after_a_finished_agent_does_not_call_the_work_broken_off(attempt):
@@ -153,7 +153,7 @@ async def test_runner_that_restarts_right_after_a_finished_agent_does_not_call_t
 
     result = await attempt.run(token=11)
 
-    assert (result.ending, result.broke_off) == ("pull-request", False)
+    assert (result.ending, attempt.ended.broke_off) == ("pull-request", False)
 
 
 @pytest.mark.parametrize(
@@ -168,14 +168,14 @@ async def test_runner_that_restarts_right_after_a_finished_agent_does_not_call_t
 async def test_agent_that_exits_normally_in_an_outage_has_not_finished_the_work(attempt, words, output, broke_off):
     await attempt.run("work crashed")
     attempt.output = f"--- the agent: coder\n{output}"
-    assert (await attempt.run(f"- exited {words}", token=11)).broke_off is broke_off
+    assert (await attempt.run(f"- exited {words}", token=11)).delivered.proof.broke_off is broke_off
 
 
 @pytest.mark.parametrize("second", ["- crashed", "more crashed"])
 async def test_work_is_called_broken_off_if_only_an_earlier_agent_has_finished(attempt, second):
     attempt.files.save_attempt(SavedAttempt(9, "agent", before="base"))  # It ended with a question.
     attempt.workspace.record.commit = "work"
-    assert (await attempt.run(second, is_last=True)).broke_off
+    assert (await attempt.run(second, is_last=True)).delivered.proof.broke_off
 
 
 async def test_merge_of_the_base_is_not_called_broken_off_after_an_agent_that_left_no_work(attempt):
@@ -184,7 +184,7 @@ async def test_merge_of_the_base_is_not_called_broken_off_after_an_agent_that_le
 
     result = await attempt.run(token=11, turn=1, needs_repair=("conflicts",))
 
-    assert (result.ending, result.broke_off) == ("pull-request", False)
+    assert (result.ending, attempt.ended.broke_off) == ("pull-request", False)
 
 
 @pytest.mark.parametrize(("has_fallback", "ending"), [(False, "pull-request"), (True, "crashed")])
@@ -231,7 +231,7 @@ async def test_repair_needs_no_agent_if_a_merge_or_a_test_is_enough(
     assert (result.ending, attempt.workspace.pushes) == (ending, pushes)
     if pushes:
         # A merge for which the agent changed nothing does not answer a request.
-        assert result.broke_off == attempt.announced.broke_off == (turns == ("-",))
+        assert attempt.ended.broke_off == attempt.announced.broke_off == (turns == ("-",))
         assert result.delivered.proof.merged_onto == ("tip" if pushes == ["merge"] else "")
 
 

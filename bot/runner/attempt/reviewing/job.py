@@ -5,7 +5,7 @@ from functools import partial
 from pathlib import Path
 
 from bot.basics.vocabulary import Language
-from bot.record.proof import MAX_PROOF_ROWS, CommitProof, ModelReview
+from bot.record.proof import MAX_PROOF_ROWS, ModelReview
 from bot.runner.agents.launch import LaunchJob, list_secret_values
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
@@ -94,11 +94,7 @@ class ReviewJob:
             diff=change.diff,
             start=change.start,
             tests="; ".join(set_up_job.describe_test_commands()),
-            proof=CommitProof(
-                self.passed.earlier_tests,
-                comparison=self.passed.comparison,
-                uncovered_folders=self.passed.uncovered_folders,
-            ),
+            proof=self.passed.proof,
             passing_output="\n".join(run.output for run in self.passed.judgement.run.commands if run.has_passed),
             decisions=[set_up_job.secrets.mask(decision)[:MAX_DECISION_CHARS] for decision in self._list_decisions()],
             siblings=self.passed.surroundings.describe_for_agent(),
