@@ -17,12 +17,7 @@ from bot.runner.attempt.intent import apply_lone_title, record_summary, record_t
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.agent_errors import (
-    build_agent_failure_signature,
-    may_be_outage,
-    mentions_service,
-    reads_like_outage,
-)
+from bot.runner.blame.agent_errors import has_ended_well, may_be_outage, reads_like_outage
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -170,13 +165,6 @@ class AgentStage:
     def _clean_words(self, workspace: Workspace, words: str) -> str:
         return sanitize_text(self._parts, self._job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
 
-    def _has_ended_well(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
-        """Return whether the agent has finished. Some agents exit normally in an outage, which does not count."""
-        if agent_exit.kind != "exited":
-            return False
-        last_lines = build_agent_failure_signature(agent_exit, self._parts.build_launch_job(self._job, workspace))
-        return self._is_answer_of_model(agent_exit) or not mentions_service(last_lines)
-
     def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
         is_in_asked_form = self._is_in_asked_form(agent_exit)
@@ -254,11 +242,10 @@ class AgentStage:
         )
         self._claim.unpublished_work_path = str(workspace.path)
         self._claim.begin_stage("agent", "working")
-        agent_exit = await supervise.run_agent(
-            self._tester.build_launch_job(workspace, surroundings), prompt, self._claim.progress
-        )
+        job = self._tester.build_launch_job(workspace, surroundings)
+        agent_exit = await supervise.run_agent(job, prompt, self._claim.progress)
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
-        if self._has_ended_well(workspace, agent_exit):
+        if has_ended_well(agent_exit, job, is_answer_of_model=self._is_answer_of_model(agent_exit)):
             self._files.update_attempt(broke_off=False)  # Even without a change: it has found nothing left to do.
         await record_summary(self._parts, self._job, workspace)
         return agent_exit
@@ -280,8 +267,8 @@ class AgentStage:
         fault = await self._blame.judge_agent(
             job, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
         )
-        if fault:
-            self._files.update_attempt(last_words="")
+        if fault:  # The agent has not finished, even if it seemed to end well.
+            self._files.update_attempt(last_words="", error=agent_exit.detail)
         if fault and not did_work and progress.dollars is None:
             # It did not reach its model, and must not be charged its whole allowance.
             progress.dollars = 0

@@ -1,4 +1,4 @@
-"""Tells whether an agent failed twice in the same way. Times, ports, ids and the names of folders may differ."""
+"""Tells from an agent's output whether it met an outage, and whether it failed twice in the same way."""
 
 import re
 from dataclasses import dataclass
@@ -68,9 +68,15 @@ def reads_like_outage(words: str) -> bool:
     return bool(_ERROR_OPENING_PATTERN.match(words) and _SERVICE_WORD_PATTERN.search(words.partition("\n")[0]))
 
 
-def mentions_service(failure: FailureSignature) -> bool:
-    """Return whether an agent's last lines speak of a network or a service, as they would after an outage."""
-    return any(map(_SERVICE_WORD_PATTERN.search, failure.lines))
+def has_ended_well(ending: supervise.ProgramEnding, job: launch.LaunchJob, *, is_answer_of_model: bool) -> bool:
+    """Return whether an agent has finished, as far as can be told without a trial.
+
+    Some agents exit normally in an outage. Their last lines then speak of a network or a service.
+    """
+    if ending.kind != "exited":
+        return False
+    last_lines = build_agent_failure_signature(ending, job).lines
+    return is_answer_of_model or not any(map(_SERVICE_WORD_PATTERN.search, last_lines))
 
 
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:
