@@ -51,7 +51,7 @@ class Night(PlanHarness):
         self.description = ""
         self.path = f"/review/gerivdb/{self.plan.replace('#', '/')}"
 
-    def push(self, proof, *, summary="", dies=False, tests=("make",)):
+    def push(self, proof, *, summary="", dies=False, leaves_requests_open=False, tests=("make",)):
         job = self.job()
         self.pull = self.join(job, reports=False)
         commit = self.world.store.issues[self.get_item_id(self.pull)].branch.head
@@ -60,9 +60,9 @@ class Night(PlanHarness):
             self.ask(runs.Beat(PROFILE, job.token, pushing=work))
             self.end(job, AgentAttemptEnding.PUSH_FAILED)
         else:
-            self.end(
-                job, AgentAttemptEnding.PULL_REQUEST, pull_request=self.get_item_id(self.pull).number, delivered=work
-            )
+            number = self.get_item_id(self.pull).number
+            ending = AgentAttemptEnding.PULL_REQUEST
+            self.end(job, ending, pull_request=number, delivered=work, broke_off=leaves_requests_open)
         report = Report(profile=PROFILE, summary=summary, tests=[*tests], commit=commit, proof=proof or CommitProof())
         self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
         self.settle()
@@ -89,6 +89,16 @@ class Night(PlanHarness):
         listing = self.ask(ListMerge(self.plan))
         assert listing.pulls
         return any("earlier tests" in row.note for row in listing.warnings)
+
+
+def test_repair_that_only_answers_no_request_is_not_shown_as_broken_off():
+    night = Night()
+    night.push(CommitProof(broke_off=True), leaves_requests_open=True)
+    night.repair(SOUND, leaves_requests_open=True)
+
+    (issue,) = night.read_review().pull_requests[0].issues
+
+    assert [delivery.broke_off for delivery in issue.deliveries] == [True, False]
 
 
 def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsys):

@@ -270,7 +270,8 @@ class AttemptExecutor:
         if push and not summary.read_text(self.job.turn):
             summary.begin_turn(self.job.turn)
             summary.save_message(push.summary)
-            self._files.update_attempt(broke_off=push.broke_off)
+            # The push's own flag is also set for a repair that only merged the base.
+            self._files.update_attempt(broke_off=push.proof.broke_off if push.proof else push.broke_off)
 
     def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""

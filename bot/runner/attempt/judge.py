@@ -194,7 +194,7 @@ class WorkJudge:
         result = AttemptResult(
             AgentAttemptEnding.PULL_REQUEST,
             detail="",
-            leaves_requests_open=proof.broke_off or is_idle,
+            leaves_requests_open=proof.broke_off or is_idle or self._repeats_idle_push(workspace, changes),
             delivered=describe_delivery(self._parts, job, workspace, report),
             passed=self._describe_pass(workspace, commit or workspace.head_commit, passed),
         )
@@ -209,6 +209,13 @@ class WorkJudge:
         return passed.judgement.describe_pass(
             passed.surroundings, commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
         )
+
+    def _repeats_idle_push(self, workspace: Workspace, changes: CheckedChanges) -> bool:
+        """Return whether this repair has no change or reply to add to an earlier push that answered no request."""
+        push = self._job.earlier_push
+        if not (self._job.turn and push and push.broke_off and push.commit == workspace.published_commit):
+            return False
+        return not (changes.edited or self._files.read_saved_attempt().reply)
 
     def _needs_only_tests(self, changes: CheckedChanges) -> bool:
         """Return whether only a dependency has changed, and no agent has worked since the last report."""

@@ -13,6 +13,8 @@ from bot.record.proof import (
     ModelReview,
     UnpublishedReason,
 )
+from bot.runner.blame import failure_judge
+from bot.runner.blame.agent_errors import FailureSignature
 from bot.runner.folder import SavedAttempt
 from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing.earlier_tests.starts import StartFinder
@@ -171,6 +173,18 @@ async def test_agent_that_exits_normally_in_an_outage_has_not_finished_the_work(
     assert (await attempt.run(f"- exited {words}", token=11)).delivered.proof.broke_off is broke_off
 
 
+async def test_agent_whose_profile_is_blamed_has_not_finished_the_work(attempt, monkeypatch):
+    await attempt.run("work crashed")
+    with monkeypatch.context() as outage:
+        outage.setattr(failure_judge, "run_trial", returning(FailureSignature("the agent has exited", ())))
+        blamed = await attempt.run("- exited Sorry, nobody is at home.", token=11, is_last=True)
+    attempt.output = "--- the agent: coder\nBad Gateway"
+
+    result = await attempt.run("-", token=12)
+
+    assert (blamed.ending, result.delivered.proof.broke_off) == ("agent-failed", True)
+
+
 @pytest.mark.parametrize("second", ["- crashed", "more crashed"])
 async def test_work_is_called_broken_off_if_only_an_earlier_agent_has_finished(attempt, second):
     attempt.files.save_attempt(SavedAttempt(9, "agent", before="base"))  # It ended with a question.
@@ -266,12 +280,24 @@ async def test_issue_does_not_join_a_plan_without_work_of_its_own_or_after_a_rej
 async def test_earlier_push_keeps_its_warnings_and_needs_no_agent_only_if_it_has_arrived(attempt, commit, turns):
     attempt.workspace.begin_at("tip")
     review = ModelReview("judge")
-    push = EarlierPush(commit=commit, broke_off=True, proof=CommitProof(WEAKENED, review=review))
+    push = EarlierPush(commit=commit, broke_off=True, proof=CommitProof(WEAKENED, review=review, broke_off=True))
 
     proof = (await attempt.run(*turns, earlier_push=push)).delivered.proof
 
     warnings = (proof.broke_off, proof.earlier_tests == WEAKENED, proof.review == review)
     assert warnings == (commit == "tip",) * 3
+
+
+@pytest.mark.parametrize(("proof", "broke_off"), [(CommitProof(), False), (None, True)])
+async def test_earlier_push_that_answered_no_request_still_answers_none_and_broke_off_only_as_its_proof_says(
+    attempt, proof, broke_off
+):
+    attempt.workspace.begin_at("tip")
+    push = EarlierPush(commit="tip", broke_off=True, proof=proof)
+
+    result = await attempt.run(turn=1, needs_repair=("changes-requested",), earlier_push=push)
+
+    assert (attempt.ended.broke_off, result.delivered.proof.broke_off) == (True, broke_off)
 
 
 async def test_commit_that_is_tested_again_keeps_its_warning_about_the_earlier_tests(attempt):

@@ -84,7 +84,7 @@ def _describe_delivery(
         results=word_command_results(commands, commits, language),
         tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
         repair=delivery.is_repair,
-        broke_off=delivery.broke_off,
+        broke_off=judged.broke_off,
         redone=is_redone,
         proof=judged.proof,
         remarks=[*word_test_facts(judged.check, language), *word_review(judged.review, language)],
