@@ -16,6 +16,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.drops import DropIssue, FollowDrop
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
@@ -200,6 +201,8 @@ async def test_revert_with_conflicts_goes_to_an_agent_and_dropping_the_last_issu
     agent = f"grep -q 'dropped {table}.*Do not bring it back' && echo {index} > both.txt"
     assert await machine.run_once(agent) == DELIVERED
 
+    _, revert = RUNNER_DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(index).at]
+    assert revert.commit == get_pull(lab, index).branch.head
     assert await do_reverts(machine, table) == "out"
     assert list_changed_files(lab, index) == ["both.txt", "issue-2.txt"]
     assert read_file(lab, index, "both.txt") == f"{index}\n"
