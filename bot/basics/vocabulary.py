@@ -86,6 +86,15 @@ class PinKind(StrEnum):
     """A commit of the library's repository."""
 
 
+class ChangeReach(StrEnum):
+    """Which users of a repository a change of it can reach."""
+
+    ALL_USERS = "all-users"
+    CHECKOUTS = "checkouts"
+    """Those that get more than its packages: it is their submodule, or they call its actions or workflows."""
+    NO_USER = "no-user"
+
+
 class PinStage(StrEnum):
     """How far a pull request that was tested with stand-ins is from passing without them."""
 

@@ -141,6 +141,7 @@ class PinTarget(Struct, frozen=True):
 class ReportPins(Arguments, frozen=True, omit_defaults=True):
     """Report the outcome of a pin job for the commit ``head``: either ``passed``, or an ``obstacle``.
 
+    A report with neither says that the awaited releases exist, and that the job goes on.
     A commit that moves pins is reported before it is pushed. The answer says whether the bot took the report.
     """
 

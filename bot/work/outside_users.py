@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.state.feature_tables.uses import Use
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -23,6 +23,13 @@ def list_outside_users(library: RepoId, inside: Collection[RepoId], uses: Sequen
     """List the direct users and the followers of ``library`` that are neither ``inside`` nor archived."""
     users = find_followers(library, uses).union(use.user for use in uses if use.library == library)
     return [user for user in sorted(users) if user not in inside and not state.repositories[user].snapshot.archived]
+
+
+def select_reached_uses(library: RepoId, reach: ChangeReach, uses: Sequence[Use]) -> list[Use]:
+    """Return ``uses`` without those of ``library`` through which a change with this ``reach`` cannot pass."""
+    if reach is ChangeReach.ALL_USERS:
+        return [*uses]
+    return [use for use in uses if use.library != library or (reach is ChangeReach.CHECKOUTS and use.may_be_checkout)]
 
 
 def list_open_work(plan: IssueId, work: WorkModel) -> list[IssueId]:

@@ -83,7 +83,7 @@ def test_original_issue_replaces_closed_duplicate_as_blocker_and_as_plan_part() 
     harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE)
     assert (standing(harness, TOOLS), harness.list_labels(TOOLS)) == ("ready", [])
     assert "can be closed" in harness.list_roll_up_texts(PLAN)[0]
-    assert "can be closed: 1 of 1 done" in brief(harness)
+    assert "can be closed if it has no other work than that listed: 1 of 1 done" in brief(harness)
 
 
 def test_parts_inherit_parents_blockers_except_sibling_parts() -> None:

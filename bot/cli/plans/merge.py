@@ -39,6 +39,7 @@ from bot.features.pulls.merging.arguments import (
     ListMerge,
     MergeList,
     MergeListRow,
+    MergeStepState,
     NamedRelease,
     RequestMerge,
     ShownPull,
@@ -291,6 +292,9 @@ def _follow_merge(
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         news = [row for row in progress.request if (row.item, row.note) not in printed]
+        # After a wait for the user, the next step is news even if its words were printed before that wait.
+        held = {row.item for row in news if any(step.state == MergeStepState.HELD for step in row.steps)}
+        printed = {(name, note) for name, note in printed if name not in held}
         printed.update((row.item, row.note) for row in news)
         for line in _describe_notes(news):
             print_safe_text(line, err=wants_json())

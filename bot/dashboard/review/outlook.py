@@ -158,7 +158,7 @@ def _has_unshown_head(listing: MergeListing, rows: Mapping[IssueId, PullRow]) ->
 
 def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> bool:
     requests = (find_merge_request(pull, state) for pull in taken)
-    stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped]
+    stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped and not pinned.is_mended]
     return bool(stopped) and all(
         pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED for pinned in stopped
     )

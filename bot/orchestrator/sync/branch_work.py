@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import InstallationId, IssueId, RepoName
+from bot.basics.vocabulary import ChangeReach, InstallationId, IssueId, RepoName
 from bot.github.files.changed_lines import (
     Change,
     collect_paths,
@@ -36,6 +36,7 @@ from bot.state.feature_tables.branch_readings import (
     get_branch_reading,
     list_delivered_work,
 )
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.model import State
 from bot.text.issue_commits import (
     DROP_TRAILER,
@@ -45,6 +46,7 @@ from bot.text.issue_commits import (
     find_issue_commits,
     list_commits_in_effect,
 )
+from bot.toolchains.change_reach import find_change_reach
 
 MIN_KEPT_SHARE = 0.5
 """The share of its lines with which a commit's work counts as there, although the commit is reverted or gone."""
@@ -93,6 +95,9 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     history = _History(send, repository.installation, name, shown.base.sha)
     is_read = earlier.head == reading.head
     whole = None if is_read else await history.compare(shown.base.sha, reading.head)
+    if not is_read:
+        branches = BRANCHES.of(state).get(pull)
+        reading = replace(reading, reach=_find_reach(None if branches and branches.base else whole))
     if whole is None:
         return BranchWork(reading, delivered)
     branch = _Branch(history, whole, reading.head, delivered)
@@ -110,6 +115,13 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     if parent := await _find_head_before_clean_merge(history, whole, shown):
         reading = replace(reading, base_merges=(*earlier.base_merges, (reading.head, parent)))
     return BranchWork(reading, delivered, kept, lost)
+
+
+def _find_reach(comparison: CommitComparison | None) -> ChangeReach:
+    if comparison is None or len(comparison.files) >= MAX_COMPARISON_FILES:
+        return ChangeReach.ALL_USERS
+    paths = (path for file in comparison.files for path in (file.filename, file.previous_filename))
+    return find_change_reach({*filter(None, paths)})
 
 
 async def _find_head_before_clean_merge(history: "_History", whole: CommitComparison, shown: _Pull) -> str:

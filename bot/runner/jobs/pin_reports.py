@@ -40,6 +40,11 @@ class PinReporter:
             self._tell_user("gets the merged work of its libraries without a new pin.")
         return is_wanted
 
+    async def report_released(self) -> None:
+        """Report that the awaited releases exist, since the test of their pins may take long."""
+        profile = self.session.parts.profile.name
+        await self.session.report(ReportPins(profile=profile, pull_request=self.job.pull_request, head=self.head))
+
     def announce_push(self, commit: str, moved: Sequence[PinTarget]) -> None:
         pins = ", ".join(
             f"{pin.package} to {pin.target[:7] if is_commit_id(pin.target) else pin.target}" for pin in moved

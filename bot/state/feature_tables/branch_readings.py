@@ -6,7 +6,7 @@
 from collections import defaultdict
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import ChangeReach, IssueId
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
@@ -33,6 +33,8 @@ class BranchReading:
     unreported: tuple[UnreportedCommit, ...] = ()
     base_merges: tuple[tuple[str, str], ...] = ()
     """The merges of the base that left the pull request's diff as it was, each with the head before it."""
+    reach: ChangeReach = ChangeReach.ALL_USERS
+    """Whom the files that it changes at ``head`` can reach through the default branch."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +52,12 @@ BRANCH_READINGS = FeatureTable("branch-readings", IssueId, BranchReading)
 
 def get_branch_reading(pull: IssueId, state: State) -> BranchReading:
     return BRANCH_READINGS.of(state).get(pull) or BranchReading()
+
+
+def get_change_reach(pull: IssueId, head: str, state: State) -> ChangeReach:
+    """Return whom ``pull`` can reach at the commit ``head``. One that ecos has not read can reach all users."""
+    reading = get_branch_reading(pull, state)
+    return reading.reach if reading.head == head else ChangeReach.ALL_USERS
 
 
 def map_delivered_work(state: State) -> dict[IssueId, list[DeliveredWork]]:

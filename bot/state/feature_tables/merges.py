@@ -177,6 +177,14 @@ class MergeNote:
 
 
 @dataclass(frozen=True, slots=True)
+class StopRecheck:
+    """Where a new request would stop a pull request that has stopped. The stage is ``WAITING`` if it would not."""
+
+    stage: MergeStage
+    note: MergeNote | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class LibraryPin:
     """The package through which a pull request's repository pins the library ``repo``."""
 
@@ -224,6 +232,15 @@ class PinnedPull:
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
     outside_users: tuple[OutsideUser, ...] = ()
     """Also those that are hidden from the requester."""
+    spares_followers: bool = False
+    """Whether users that follow the default branch are not tested, since the change cannot reach them."""
+    recheck: StopRecheck | None = None
+    """What ecos has last found of its stop, if that has changed since the request ended."""
+
+    @property
+    def is_mended(self) -> bool:
+        """Whether it has stopped, and nothing is known to stop a new request at this commit."""
+        return self.recheck is not None and self.recheck.stage is MergeStage.WAITING
 
     @property
     def has_stopped(self) -> bool:
@@ -297,8 +314,7 @@ def is_awaiting_merge(pull: IssueId, state: State) -> bool:
 def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
     """Return the request that waits to merge ``pull``, or else the last request for it, with its ``PinnedPull``.
 
-    The result is None if there is no request, or if the last one was cancelled. After a push, the reason for
-    which the merge stopped may be gone, so the stage is then reported as ``NEW_COMMIT``.
+    The result is None if there is no request, or if the last one was cancelled. A stop is reported as it is now.
     """
     candidates = _map_requests_by_pull(state).get(pull)
     if not candidates:
@@ -310,10 +326,16 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
 
 
 def drop_outdated_stop(pinned: PinnedPull, request: MergeRequest, state: State) -> PinnedPull:
-    """Return ``pinned`` with the stage ``NEW_COMMIT`` if it has stopped, and has had a push since ``request``."""
-    if not pinned.has_stopped or state.head_commits.get(pinned.pull, pinned.head) == pinned.head:
+    """Return ``pinned`` with its stop as it is now. All views of an ended request show this.
+
+    After a push, the stage is ``NEW_COMMIT``. If the cause is gone, the stage stays, and the result ``is_mended``.
+    """
+    if not pinned.has_stopped or pinned.stage is MergeStage.CANCELLED:
         return pinned
     # A request reads the head from GitHub, and so may know a newer one than the state.
-    if 0 < state.head_reported_at.get(pinned.pull, 0) < request.at:
+    is_state_older = 0 < state.head_reported_at.get(pinned.pull, 0) < request.at
+    if state.head_commits.get(pinned.pull, pinned.head) != pinned.head and not is_state_older:
+        return replace(pinned, stage=MergeStage.NEW_COMMIT, note=None, recheck=None)
+    if pinned.recheck is None:
         return pinned
-    return replace(pinned, stage=MergeStage.NEW_COMMIT, note=None)
+    return replace(pinned, stage=pinned.stage if pinned.is_mended else pinned.recheck.stage, note=pinned.recheck.note)

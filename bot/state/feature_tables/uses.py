@@ -32,6 +32,11 @@ class Use:
     follows_branch: bool = False
     """Whether it takes the library's default branch without a lock entry, so that each merge there reaches it."""
 
+    @property
+    def may_be_checkout(self) -> bool:
+        """Whether the user may get all files of the library, as with a submodule, which asks for no ``ref``."""
+        return self.kind is PinKind.COMMIT and not (self.ref or self.follows_branch)
+
 
 @dataclass(frozen=True, slots=True)
 class ManifestSummary:

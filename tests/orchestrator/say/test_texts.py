@@ -60,6 +60,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
 MERGE_NOTE = {
     **dict.fromkeys(("pull", "links", "commit", "waiver", "failures", "how_to_merge_alone"), HOSTILE),
+    "how_to_merge_all": HOSTILE,
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
     "is_foreseen": True,
@@ -68,11 +69,10 @@ MERGE_NOTE = {
 MERGE_NOTE_PARTS = (
     "checks_await_pin",
     "who_repairs",
-    "branch_mended",
     "merge_anyway",
     "still_running",
     "gap_unannounced",
-    "others_mended",
+    "merge_alone",
 )
 
 

@@ -74,7 +74,7 @@ class CommitTested(Fact):
 
 @kind("pins-held-up")
 class PinsHeldUp(Fact):
-    """A runner could not make the pull request ``item`` pass without its stand-ins."""
+    """A runner could not make the pull request ``item`` pass without its stand-ins. The stage ``DUE`` ends that."""
 
     item: IssueId
     obstacle: PinObstacle
@@ -169,7 +169,7 @@ def _fold_undelivered_result(branch: State, fact: UndeliveredResultChanged, inde
 
 
 def _fold_pins_held_up(branch: State, fact: PinsHeldUp, index: Index, now: Instant) -> None:
-    obstacle = replace(fact.obstacle, entry=index)
+    obstacle = None if fact.obstacle.stage is PinStage.DUE else replace(fact.obstacle, entry=index)
     tests = replace(get_pull_tests(fact.item, branch), obstacle=obstacle)
     PULL_TESTS.put(branch, fact.item, tests, index)
 

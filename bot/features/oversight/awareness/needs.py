@@ -364,6 +364,8 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
         return texts.review(item=item, approved=approved, doubtful=doubtful, address=address)
     request, pinned = merge
     stage_text = describe_stage(pinned, audience, language)
+    if pinned.is_mended:
+        return texts.mended_merge(item=item, words=stage_text, address=address)
     return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=stage_text, address=address)
 
 

@@ -5,7 +5,7 @@ from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.landing_facts import store_landing
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeNote, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeNote, MergeRequest, MergeStage, PinnedPull, StopRecheck
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -62,6 +62,8 @@ class MergeWaitChanged(FeatureInbound):
     at: Instant
     pull: IssueId
     note: MergeNote | None
+    recheck: StopRecheck | None = None
+    """What a new request would find, if ``pull`` has stopped."""
 
 
 @kind("merge-report-due")
@@ -108,6 +110,8 @@ class MergeWaitNoted(Fact):
     item: IssueId
     pull: IssueId
     note: MergeNote | None
+    recheck: StopRecheck | None = None
+    """What a new request would find, if ``pull`` has stopped."""
 
 
 @kind("merge-cleared")
@@ -169,6 +173,10 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
 def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:
     if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
         store_pinned_pull(branch, fact.item, replace(pinned, note=fact.note), index)
+    elif fact.recheck and (request := MERGE_REQUESTS.of(branch).get(fact.item)):
+        for stopped in request.pulls:
+            if stopped.pull == fact.pull and stopped.has_stopped:
+                store_pinned_pull(branch, fact.item, replace(stopped, recheck=fact.recheck), index)
 
 
 def _store_judged_base(branch: State, fact: MergeCleared, index: Index, now: Instant) -> None:

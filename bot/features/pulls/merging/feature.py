@@ -4,6 +4,7 @@ from bot.features.pulls.merging import commands, landing_facts, plan_closing, ru
 from bot.features.pulls.merging.facts import FOLDS
 from bot.features.pulls.merging.landing_worker import LandingWatcher
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS
+from bot.features.pulls.merging.stop_worker import StopWatcher
 from bot.features.pulls.merging.texts import LOG_DESCRIPTIONS
 from bot.features.pulls.merging.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
@@ -21,5 +22,5 @@ MERGING = Feature(
     receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
-    workers=(MergeWatcher, LandingWatcher),
+    workers=(MergeWatcher, LandingWatcher, StopWatcher),
 )

@@ -47,9 +47,9 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((*list_cancellations(item, pulls, situation.known), TerminalCommandAnswered(())))
         case MergeStepDue():
             return _decide_step(inbound, situation.known)
-        case MergeWaitChanged(item, at, pull, note):
+        case MergeWaitChanged(item, at, pull, note, recheck):
             is_current = find_pinned_pull(item, at, pull, situation.known) is not None
-            return Decision((MergeWaitNoted(item, pull, note),) if is_current else ())
+            return Decision((MergeWaitNoted(item, pull, note, recheck),) if is_current else ())
         case MergeReportDue(item):
             return _decide_report(item, situation)
         case _:

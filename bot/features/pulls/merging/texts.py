@@ -7,10 +7,10 @@ from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging import facts
 from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
 from bot.features.pulls.merging.dropped_work import build_drop_note
+from bot.features.pulls.merging.ended_stops import can_recheck
 from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
 from bot.features.pulls.merging.outside.texts import explain_user_stop
 from bot.features.pulls.merging.pin_texts import describe_pin_stage
-from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut, OmissionReason
 from bot.features.pulls.merging.selection import list_pulls_in_cycle
 from bot.features.pulls.merging.tested_texts import (
@@ -24,12 +24,11 @@ from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import (
-    MERGE_REQUESTS,
     MergeCause,
     MergeNote,
     MergeStage,
     PinnedPull,
-    drop_outdated_stop,
+    find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import is_agent_pull
@@ -38,12 +37,6 @@ from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
-_STOPS_FOR_OTHERS = (
-    MergeCause.DEPENDENCY_STOPPED,
-    MergeCause.DEPENDENT_STOPPED,
-    MergeCause.DEPENDENT_DROPPED,
-    MergeCause.DEPENDENT_BROKEN,
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +55,8 @@ class _NoteValues:
     waiver: str
     """The command that merges the pull request despite its checks."""
     how_to_merge_alone: Markdown
+    """How to merge it without the note's items. It is empty if ecos would not notice that they can merge too."""
+    how_to_merge_all: Markdown
     is_by_agent: bool
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
@@ -76,6 +71,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     """
     if harm := describe_harm(pinned.pull, audience, language):
         return harm
+    if pinned.is_mended:
+        return _describe_mended_stop(pinned.pull, audience, language)
     if pinned.stage is MergeStage.WAITING and (wait := _explain_missing_runner(pinned, audience, language)):
         return wait
     if pinned.note:
@@ -95,6 +92,18 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     is_by_agent = is_agent_pull(pinned.pull, audience.state)
     return TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
+
+
+def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say that ``pull`` can be merged, and how to ask again for all that its request had."""
+    state = audience.state
+    merge = find_merge_request(pull, state)
+    others = [other.pull for other in merge[0].pulls if audience.can_see_item(other.pull)] if merge else []
+    current = filter(None, (find_merge_request(other, state) for other in others))
+    return TEXTS[language].stop_mended(
+        has_new_commits=any(other.stage is MergeStage.NEW_COMMIT for _, other in current),
+        how=_say_how_to_ask(find_requested_item(pull, audience), audience, language),
+    )
 
 
 def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
@@ -143,6 +152,8 @@ def explain_note(
     visible = [*filter(audience.can_see_item, note.items)]
     if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
         return say.hidden_reason()
+    requests = filter(None, (find_merge_request(other, audience.state) for other in visible))
+    is_current = item is not None or all(can_recheck(other) for _, other in requests)
     values = _NoteValues(
         pull=str(get_issue_ref(audience.state, pull)),
         names=note.names,
@@ -151,7 +162,8 @@ def explain_note(
         commit=note.commit[:7],
         running_checks=note.running_checks,
         waiver=format_waiver_command(pull, audience, item),
-        how_to_merge_alone=_say_how_to_ask(pull, audience, language),
+        how_to_merge_alone=_say_how_to_ask(pull, audience, language) if is_current else Markdown(""),
+        how_to_merge_all=_say_how_to_ask(item or find_requested_item(pull, audience), audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
@@ -163,29 +175,8 @@ def explain_note(
     pin_stage = find_pin_stage(pull, audience.state.head_commits.get(pull, ""), audience.state)
     if note.cause is MergeCause.CHECKS_TO_RERUN and pin_stage is PinStage.UNMERGED:
         return say.checks_await_pin(note=values)
-    if note.cause is MergeCause.BRANCH_RED:
-        landing = LANDINGS.of(audience.state).get(note.items[0])
-        if landing is None or landing.findings.health is not BranchHealth.RED:
-            return say.branch_mended(note=values)
-    if item is None and note.cause in _STOPS_FOR_OTHERS and (asked := _find_mended_request(note, pull, audience)):
-        return say.others_mended(note=values, how=_say_how_to_ask(asked, audience, language))
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
-
-
-def _find_mended_request(note: MergeNote, pull: IssueId, audience: Audience) -> IssueId | None:
-    """Return the item of the request that stopped at ``pull``, if since a push a new one would not stop there."""
-    state = audience.state
-    item = find_requested_item(pull, audience)
-    request = MERGE_REQUESTS.of(state).get(item)
-    if request is None:
-        return None
-    # Without a push, the cause may be one that only GitHub knows.
-    left_out = {*note.items} - {pinned.pull for pinned in request.pulls}
-    has_push = any(state.head_reported_at.get(other, 0) > request.at for other in left_out) or any(
-        drop_outdated_stop(pinned, request, state).stage is MergeStage.NEW_COMMIT for pinned in request.pulls
-    )
-    return item if has_push and not predict_from_state(item, audience).will_stop(pull) else None
 
 
 def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:
@@ -241,6 +232,14 @@ def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
     return f"{call.request.by.login} asked to merge {log.format_item(call.item)}"
 
 
+def _describe_wait(fact: facts.MergeWaitNoted, log: LogFormatter) -> str:
+    subject = f"the merge of {log.format_item(fact.pull)}"
+    if fact.recheck is None:
+        return f"{subject} waits: {fact.note.cause if fact.note else 'a moment'}"
+    is_mended = fact.recheck.stage is MergeStage.WAITING
+    return f"what stopped {subject} is gone" if is_mended else f"{subject} would now stop: {fact.recheck.stage}"
+
+
 def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
     pulls = (f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
     return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
@@ -253,12 +252,7 @@ LOG_DESCRIPTIONS = (
     LogDescription(
         facts.MergeWaitChanged, lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else"
     ),
-    LogDescription(
-        facts.MergeWaitNoted,
-        lambda fact, log: (
-            f"the merge of {log.format_item(fact.pull)} waits: {fact.note.cause if fact.note else 'a moment'}"
-        ),
-    ),
+    LogDescription(facts.MergeWaitNoted, _describe_wait),
     LogDescription(
         facts.MergeCleared, lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}"
     ),

@@ -115,6 +115,8 @@ class _PinJobRun:
         self._all_siblings = await fetcher.fetch(job.issues)
         outdated = await fetch_outdated_pins(self._parts, self._head, job.libraries)
         unreleased = [row for row in outdated if not row.targets]
+        if job.stage is PinStage.RELEASE and not unreleased:
+            await self._reporter.report_released()
         try:
             tested = await self._try_targets(outdated)
         except PinCommandFailed:

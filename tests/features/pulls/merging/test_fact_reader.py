@@ -291,7 +291,11 @@ def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, ver
 
 
 @pytest.mark.parametrize(
-    ("stage", "words"), [(PinStage.FAILS, "A new request tries it again"), (PinStage.RELEASE, "release lib")]
+    ("stage", "words"),
+    [
+        (PinStage.FAILS, "A new request tries it again"),
+        (PinStage.RELEASE, "needs a release of lib, which ecos did not find at its last look"),
+    ],
 )
 def test_pin_that_is_held_up_is_foreseen_as_a_wait(stage, words):
     desk = CannedDesk()

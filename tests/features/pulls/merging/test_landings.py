@@ -192,7 +192,7 @@ def test_half_merged_plan_stops_asking_to_mend_a_branch_that_is_green_again():
     assert f"depends on {SECOND}, whose merge has stopped" in list_notes(desk)[PULLS[-1]]
     set_main_status(desk, "success")
     desk.settle()
-    assert "no longer red" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
+    assert "can be merged now" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
 
 
 def test_plan_of_one_pull_request_says_that_its_library_is_red():

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import Language, PinKind, Visibility
+from bot.basics.vocabulary import ChangeReach, Language, PinKind, Visibility
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.outside.announcing import add_outside_users, list_pulls_reaching
@@ -14,6 +14,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
+from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.merge_tests import (
     USER_TESTS,
     MergedFiles,
@@ -158,3 +159,25 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
     assert (pull, "site`" in words, "other" in words) == (LIB, True, False)
     desk.put(MANIFEST_SUMMARIES, SITE.repo, ManifestSummary())
     assert describe_warnings() == {}
+
+
+@pytest.mark.parametrize(
+    ("reach", "pinned", "reached"),
+    [
+        ("all-users", pin(), {"app", "site", "other"}),
+        ("checkouts", pin(), {"other"}),
+        ("no-user", pin(), set()),
+        ("no-user", replace(pin(), head=NEW), {"app", "site", "other"}),
+        ("no-user", pin(pins=(LibraryPin(SITE.repo, "uv", "site", PinKind.COMMIT),)), {"app", "site", "other"}),
+    ],
+)
+def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach, pinned, reached):
+    desk = make_desk()
+    add_use(desk, SITE, APP)
+    add_use(desk, OTHER, LIB, follows=False)  # A submodule.
+    desk.put(BRANCH_READINGS, LIB, BranchReading(HEAD, reach=ChangeReach(reach)))
+
+    (listed,) = add_outside_users([pinned], desk.state, lambda _: True, (OFFER,))
+
+    assert {NAMES[user.repo] for user in listed.outside_users} == reached
+    assert listed.spares_followers is ("app" not in reached)

@@ -7,16 +7,19 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.merge_tests import ReportedFiles, ReportUserTest, UserTestJob
 from bot.runner_api.preflight import PreflightRequest, Problem
 from bot.runner_api.runs import Enroll
+from tests.dashboard.night_harness import NightHarness, Work
 from tests.dashboard.visitor import Visitor
+from tests.features.agents.runs.joint_harness import API
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.features.pulls.merging.pages_harness import locate
 
@@ -132,3 +135,26 @@ def test_comment_merges_without_the_test_of_a_follower_only_once_the_thread_has_
     assert ("Not checked: `Extension`" in desk.read_last_comment(), desk.list_merged()) == (True, [])
     desk.write("/ecos merge")
     assert len(desk.list_merged()) == 3
+
+
+@pytest.mark.parametrize(("path", "is_reached"), [("shop/vat.py", True), ("tests/test_vat.py", False)])
+def test_list_and_review_name_a_follower_only_if_the_agent_changed_the_package(path, is_reached):
+    night = NightHarness([Work("Count", files={path: "1"})])
+    night.course = replace(night.course, limits=replace(night.course.limits, finds_plan_files=True))
+    night.crash_and_restart()
+    night.act(acts.WriteFile("anna", RepoName("gerivdb", API), "pyproject.toml", '[project]\nname = "tools"'))
+    requirement = f"tools @ git+https://github.com/gerivdb/{API}"
+    night.act(acts.WriteFile("anna", RepoName("gerivdb", "Extension"), "requirements.txt", requirement))
+    night.wait(180_000)
+    night.do_next_issue()
+    night.end_checks()
+
+    listed = night.run(night.request(OPERATOR_GRANT, ListMerge(night.plan)))
+
+    assert any("Extension" in row.note for row in listed.warnings) is is_reached
+    assert ("Extension" in Visitor(night, "anna").html(night.path)) is is_reached
+    (row,) = listed.pulls
+    if not is_reached:  # A list from before the files were read has announced more than this merge checks.
+        earlier = ShownPull(row.item, row.head, row.base, row.tester, gap="")
+        with pytest.raises(UserMistake, match="has changed since it was listed"):
+            night.run(night.request(OPERATOR_GRANT, RequestMerge(night.plan, (earlier,))))

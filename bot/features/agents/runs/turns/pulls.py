@@ -44,9 +44,10 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
         _, pinned = merge
         if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
             return TurnCause.PIN
-        if pinned.has_stopped:
+        if not pinned.has_stopped:
+            return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
+        if not pinned.is_mended:
             return TurnCause.MERGE_STOPPED
-        return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
     if is_agent_pull(pull, state):
         if is_repair_given_up(pull, state):
             return TurnCause.UNREPAIRED

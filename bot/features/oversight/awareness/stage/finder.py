@@ -188,13 +188,15 @@ class StageFinder:
         return min((item for item in awaited.difference(contained) if item in self._state.items), default=None)
 
     def _find_merge_position(self, pulls: Collection[IssueId], counts: StageCounts) -> PlanPosition | None:
-        """Return the position if the merge of one of ``pulls`` runs, or has stopped at its present commit."""
+        """Return the position if the merge of one of ``pulls`` runs, or has stopped for a cause that still holds."""
         requests = MERGE_REQUESTS.of(self._state)
         positions = []
         for pull in sorted(pulls):
             if (found := find_merge_request(pull, self._state)) is None:
                 continue
             request, pinned = found
+            if pinned.is_mended:
+                continue
             if pinned.stage is MergeStage.NEW_COMMIT:
                 condition = PlanCondition.REVIEW
             elif pinned.has_stopped:

@@ -27,7 +27,7 @@ from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.features.pulls.merging.thread_lists import render_remarks_once
 from bot.findings.kinds import Weight
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.merges import MERGE_REQUESTS, drop_outdated_stop
 
 MAX_TURNS = 50
 MAX_NEXT_TURNS = 3
@@ -102,7 +102,10 @@ def join_blocks(blocks: Iterable[str]) -> str:
 
 def _render_heading(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
     stage = describe_position(plan, position, audience, audience.language)
-    return f"### {stage.label}\n\n{' · '.join((stage.headline, *stage.details))}"
+    # The plan may have further work, which the readers of this thread may not know of.
+    has_counts = position.counts.total and stage.stage is not PlanStage.PROPOSED
+    headline = TEXTS[audience.language].of_listed_work(counts=stage.headline) if has_counts else stage.headline
+    return f"### {stage.label}\n\n{' · '.join((headline, *stage.details))}"
 
 
 def _render_turns(turns: Sequence[Turn], audience: Audience) -> str:
@@ -118,7 +121,8 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     """Render how far each pull request of a request has got, and the default branches that a merge has harmed."""
     language = audience.language
     request = MERGE_REQUESTS.of(audience.state).get(position.merge) if position.merge else None
-    requested = [pinned for pinned in request.pulls if is_visible(pinned.pull, audience)] if request else []
+    current = [drop_outdated_stop(pinned, request, audience.state) for pinned in request.pulls] if request else []
+    requested = [pinned for pinned in current if is_visible(pinned.pull, audience)]
     words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
     words |= {pinned.pull: describe_stage(pinned, audience, language) for pinned in requested}
     rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)

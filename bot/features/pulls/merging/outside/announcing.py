@@ -3,17 +3,18 @@
 from collections.abc import Callable, Iterable, Sequence
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.testers import describe_test_job, is_offer_for_job
 from bot.orchestrator.jobs.job import Job, TestedCommands
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.state.feature_tables.branch_readings import get_change_reach
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_tests_of_user
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull, UntestedReason
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.work.graph import find_reachable
-from bot.work.outside_users import find_followers, list_outside_users
+from bot.work.outside_users import find_followers, list_outside_users, select_reached_uses
 
 USER_TEST_KIND = "user_test"
 _ANY_GAP = MergeTestGap(outcome=MergeTestOutcome.BASE_FAILS)
@@ -25,7 +26,7 @@ def add_outside_users(
     is_named: Callable[[RepoId], bool],
     own_offers: Sequence[MergeTestOffer] = (),
 ) -> tuple[PinnedPull, ...]:
-    """Return ``pulls`` with the users of their repositories that none of them adapts.
+    """Return ``pulls`` with the users that their changes can reach, and that none of them adapts.
 
     ``is_named`` says whether the list may name a repository. ``own_offers`` are those of the command that asks.
     """
@@ -44,11 +45,13 @@ def add_outside_users(
         # A pull request that does not depend on the library's was not tested with it, and may stop after its merge.
         adapted = {pull.repo for own in pulls if own.pull.repo == pinned.pull.repo for pull in own.dependents}
         covered = inside - (followers - adapted)
-        users = tuple(
-            describe_follower(repo, pinned) if repo in followers else OutsideUser(repo)
-            for repo in list_outside_users(pinned.pull.repo, covered, uses, state)
-        )
-        return replace(pinned, outside_users=users)
+        # The commit that moves its pins will change a manifest.
+        reach = ChangeReach.ALL_USERS if pinned.pins else get_change_reach(pinned.pull, pinned.head, state)
+        reached_uses = select_reached_uses(pinned.pull.repo, reach, uses)
+        reached = list_outside_users(pinned.pull.repo, covered, reached_uses, state)
+        users = tuple(describe_follower(repo, pinned) if repo in followers else OutsideUser(repo) for repo in reached)
+        spares_followers = any(map(is_named, followers.difference(covered, reached))) and reached_uses != uses
+        return replace(pinned, outside_users=users, spares_followers=spares_followers)
 
     return tuple(pinned if pinned.is_for_side_branch else add_users(pinned) for pinned in pulls)
 

@@ -243,7 +243,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
     for pinned in request.pulls:
         if not audience.can_see_item(pinned.pull):
             continue
-        current = pinned if pinned.stage is MergeStage.CANCELLED else drop_outdated_stop(pinned, request, state)
+        current = drop_outdated_stop(pinned, request, state)
         note = _explain_stage(current, audience, language, command)
         row = replace(
             _make_row(pinned, audience, pinned.stage.value),
@@ -318,7 +318,9 @@ def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience
 def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
     """Return a key for each thing that the merge of ``pinned`` leaves unchecked, or goes ahead despite."""
     own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
-    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys)
+    # A list from before ecos had read the changed files has announced the tests of these users.
+    spared_keys = ("followers-spared",) if pinned.spares_followers else ()
+    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys, spared_keys)
 
 
 def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:

@@ -7,6 +7,7 @@ from msgspec import structs
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import ItemKind, ItemState, PinKind, PinStage
+from bot.features.agents.runs.pin_facts import PinsHeldUp
 from bot.features.agents.runs.released.kept_pins import add_kept_pins
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
@@ -30,7 +31,16 @@ from bot.state.feature_tables.merges import (
     MergeTestPlan,
     PinnedPull,
 )
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import (
+    PULL_TESTS,
+    CommitResult,
+    PinObstacle,
+    PullTests,
+    UsedStandIn,
+    find_pin_obstacle,
+    find_pin_stage,
+)
+from bot.state.fold.facts import apply_fact
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
 from tests.features.agents.runs.booking_harness import LASTING, PROFILE, SLOT, TOKEN
 from tests.orchestrator.jobs.harness import build_job, build_taker
@@ -144,6 +154,21 @@ async def test_pin_job_has_the_named_release_and_only_commits_without_stand_ins_
     order = await PinJobs(None, None).build_order(caller, PIN_LEASE)
 
     assert (order.libraries[0].release, order.finished_commits) == ("2", ("earlier",))
+
+
+@pytest.mark.parametrize(("stage", "after"), [("release", "due"), ("fault", "fault")])
+async def test_report_that_the_releases_exist_ends_only_the_wait_for_them(stage, after):
+    kind = PinJobs(RecordingCalls(), None)
+    caller = await build_pinning_caller(
+        (PULL_TESTS, PULL, PullTests((STOOD_IN,), PinObstacle("head", PinStage(stage), NOW)))
+    )
+
+    await kind.record_result(caller, PIN_LEASE, ReportPins(PROFILE, "acme/api#9", "head"))
+
+    for call in kind.calls.submitted:
+        apply_fact(caller.state, PinsHeldUp(PULL, call.obstacle), 1, NOW)
+    assert find_pin_stage(PULL, "head", caller.state) == after
+    assert (find_pin_obstacle(PULL, "head", caller.state) is None) is (after == "due")
 
 
 @pytest.mark.parametrize(("moved", "parent"), [((), ""), ((PinTarget("web", "2"),), "head")])

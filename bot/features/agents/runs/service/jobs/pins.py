@@ -99,6 +99,8 @@ class PinJobs(JobKind[types.ReportPins]):
             await self.calls.submit_and_await_decision(PinsCalled(pull, result=passed), *texts)
         elif result.obstacle:
             await _record_obstacle(self.calls, caller, pull, PinStage(result.obstacle), result)
+        elif find_pin_stage(pull, result.head, caller.state) is PinStage.RELEASE:
+            await _record_obstacle(self.calls, caller, pull, PinStage.DUE, result)
         return True
 
 
