@@ -126,7 +126,7 @@ def test_epic_with_all_parts_done_is_ready_only_if_it_has_own_open_checkbox():
     harness = PlanHarness("")
     harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] #34")
     harness.close(SELL, REDEEM)
-    assert "its parts are done" in harness.call("ada", tools.Claim(STORE))["message"]
+    assert "its listed parts are done" in harness.call("ada", tools.Claim(STORE))["message"]
 
     harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] #34\n- [ ] Announce it")
     assert harness.explain(STORE) == "ready"

@@ -76,7 +76,7 @@ def test_finished_plan_gets_one_comment_whenever_the_leader_crashes(moment):
         harness.wait(HOUR)
 
     (text,) = read_mentions(harness)
-    assert text.startswith("@gerivdb **Your turn:** The plan is ready for your review.")
+    assert text.startswith("@gerivdb **Your turn:** The work listed here is ready for your review.")
     assert "#issuecomment-" in text
     assert "`/ecos merge`" in text
     assert harness.list_own_comments(harness.issue) + harness.list_own_comments(pull) == []
