@@ -7,6 +7,7 @@ from markdown_it import MarkdownIt
 from msgspec.structs import replace
 
 from bot.basics.vocabulary import Relation
+from bot.findings.marks import find_unedited_verdict
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner.publishing.description import (
@@ -51,7 +52,7 @@ def test_pull_request_title_neutralizes_issue_references_mentions_and_skip_ci(ti
     assert render_pull_title(job(title)) == render_commit_subject(job(title)) == shown
 
 
-@pytest.mark.parametrize(("language", "words"), [("en", "passed"), ("fr", "a réussi")])
+@pytest.mark.parametrize(("language", "words"), [("en", "Tests passed"), ("fr", "Tests réussis")])
 def test_pull_request_description_ends_with_closes_and_depends_on_trailers(language: str, words: str) -> None:
     body = render_pull_description(job("Closes #9", language), Report(profile="claude", tests=["make test"]))
 
@@ -140,13 +141,20 @@ def test_harmless_pull_request_template_is_included_unchanged() -> None:
     assert f"\n\n{template}\n\n" in render_pull_description(job(), Report(profile="a"), "", template)
 
 
-@pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
-def test_description_and_comment_of_interrupted_work_start_with_a_warning(language: str, word: str) -> None:
-    for write in (render_pull_description, render_update_comment):
-        text = write(job(language=language), Report(profile="a", proof=CommitProof(broke_off=True)))
+@pytest.mark.parametrize(("language", "words"), [("en", "broke off"), ("fr", "s’est interrompu")])
+def test_description_of_interrupted_work_says_so_only_in_its_verdict_which_a_repair_renews(language, words):
+    text = render_pull_description(job(language=language), Report(profile="a", proof=CommitProof(broke_off=True)))
 
-        assert word in text.splitlines()[0]
-        assert word not in write(job(language=language), Report(profile="a"))
+    assert text.count(words) == find_unedited_verdict(text, 7)["text"].count(words) == 1
+    assert words not in render_pull_description(job(language=language), Report(profile="a"))
+
+
+@pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
+def test_comment_on_an_interrupted_repair_starts_with_a_warning(language: str, word: str) -> None:
+    text = render_update_comment(job(language=language), Report(profile="a", proof=CommitProof(broke_off=True)))
+
+    assert word in text.splitlines()[0]
+    assert word not in render_update_comment(job(language=language), Report(profile="a"))
 
 
 @pytest.mark.slow
