@@ -134,6 +134,8 @@ def _list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Ite
     for plan, review in sorted(PLAN_REVIEWS.of(audience.state).items(), key=lambda row: row[0]):
         if review.stage is not PlanReviewStage.DONE or all(pull not in pulls for pull, _ in review.heads):
             continue
+        if not all(map(audience.can_name_repo, review.repos)):  # Its objections may be about hidden work.
+            continue
         if objections := read_plan_objections(review, audience.words):
             yield Finding(
                 FindingKind.PLAN_REVIEWER_OBJECTS,
