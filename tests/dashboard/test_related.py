@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Relation, RepoName
-from bot.features.plans.suggestions.verdicts import SuggestionAnswered
+from bot.features.plans.suggestions.answers import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Received, TextsErased

@@ -13,8 +13,8 @@ from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.submitting import submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
+from bot.features.plans.suggestions.answers import VERDICTS, SuggestionAnswered
 from bot.features.plans.suggestions.search import SuggestionSearch
-from bot.features.plans.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
 from bot.record.link import Link

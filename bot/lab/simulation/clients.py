@@ -12,8 +12,8 @@ from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.group import Group
 from bot.lab.simulation.history import Append, Barrier, Call, Unplaced
 from bot.lab.simulation.process import Process
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.timeline import SECOND
-from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.witness import KIND, Operation, command_of, key_of
 from bot.lab.simulation.world import World
 from bot.lab.simulation.zones import unexplained

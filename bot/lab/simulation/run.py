@@ -16,9 +16,9 @@ from bot.lab.simulation.nemesis import Nemesis
 from bot.lab.simulation.network import Network
 from bot.lab.simulation.operator import Operator
 from bot.lab.simulation.options import Options
+from bot.lab.simulation.result import RunResult, Violation
 from bot.lab.simulation.roster import Roster, majority
 from bot.lab.simulation.timeline import SECOND, Micros, Timeline
-from bot.lab.simulation.verdict import RunResult, Violation
 from bot.lab.simulation.witness import Witness
 from bot.lab.simulation.world import Trace, World
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 import pytest
 
 from bot.lab.simulation.options import Options
-from bot.lab.simulation.verdict import RunResult
+from bot.lab.simulation.result import RunResult
 
 Patch = pytest.MonkeyPatch
 Plant = Callable[[Patch], None]

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterable
 
-from bot.lab.simulation.verdict import RunResult
+from bot.lab.simulation.result import RunResult
 
 Record = Callable[[str, object], None]
 """``record_property`` of pytest, which reaches the end of the run from whatever process."""

@@ -7,7 +7,7 @@ import pytest
 
 from bot.lab.simulation.ecos.run import EcosSimulation
 from bot.lab.simulation.options import drawn
-from bot.lab.simulation.verdict import RunResult
+from bot.lab.simulation.result import RunResult
 from tests.conftest import LONG
 from tests.lab.simulation.mutants import Tune, must_be_found
 from tests.lab.simulation.mutants_of_ecos import MUTANTS as ABOVE_THE_LOG

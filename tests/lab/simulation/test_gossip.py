@@ -13,7 +13,7 @@ from bot.consensus.gossip.repair import PieceStore, PullTracker
 from bot.consensus.gossip.stream_lengths import PeerLengths
 from bot.lab.simulation.gossip.run import GossipRun
 from bot.lab.simulation.options import drawn
-from bot.lab.simulation.verdict import RunResult
+from bot.lab.simulation.result import RunResult
 from tests.lab.simulation.mutants import must_be_found
 
 pytestmark = pytest.mark.slow

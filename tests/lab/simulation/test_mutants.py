@@ -5,8 +5,8 @@ from functools import partial
 import pytest
 
 from bot.lab.simulation.options import drawn
+from bot.lab.simulation.result import RunResult
 from bot.lab.simulation.run import Run
-from bot.lab.simulation.verdict import RunResult
 from tests.lab.simulation.mutants import Tune, as_drawn, must_be_found
 from tests.lab.simulation.mutants_of_calls import CALLS
 from tests.lab.simulation.mutants_of_ecos import MUTANTS as MUTANTS_OF_ECOS

@@ -8,7 +8,7 @@ import pytest
 from bot.consensus.pbft import committee
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.members import TWIN
-from bot.lab.simulation.verdict import RunResult
+from bot.lab.simulation.result import RunResult
 from tests.choice import mark_long_except
 from tests.lab.simulation.twins import Round, TwinsRun, with_twins
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from bot.lab.simulation.options import drawn
+from bot.lab.simulation.result import RunResult
 from bot.lab.simulation.run import Run
-from bot.lab.simulation.verdict import RunResult
 from tests.conftest import LONG
 from tests.lab.simulation.tally import EVENTS, FAULTS, Record, tally
 

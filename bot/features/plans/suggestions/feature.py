@@ -1,13 +1,13 @@
 """Registers the feature that suggests similar items and a likely master issue."""
 
-from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
-from bot.features.plans.suggestions.verdicts import (
+from bot.features.plans.suggestions.answers import (
     DECISION_NEEDS,
     FOLDS,
     LOG_DESCRIPTIONS,
     VERDICTS,
     decide_suggestion_answer,
 )
+from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
 from bot.orchestrator.feature import Feature
 
 SUGGESTIONS = Feature(

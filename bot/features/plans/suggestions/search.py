@@ -9,7 +9,7 @@ from itertools import chain, islice
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import HOUR, IssueId, ItemKind
-from bot.features.plans.suggestions.verdicts import VERDICTS
+from bot.features.plans.suggestions.answers import VERDICTS
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import extract_item_terms, get_creation_sort_key, list_item_terms
 from bot.record.snapshots import ItemSnapshot

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.pulls.merging.candidate import Hold, MergeCandidate, UpdateBranch
-from bot.features.pulls.merging.check_verdict import CHECK_OVERDUE_AFTER
+from bot.features.pulls.merging.check_guard import CHECK_OVERDUE_AFTER
 from bot.features.pulls.merging.dependencies import select_prerequisites
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import find_last_test_entry

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.arguments import CheckSummary, FailedCheckRow
+from bot.features.pulls.merging.check_guard import judge_blocked, list_final_failures
 from bot.features.pulls.merging.check_reports import PullChecks, fetch_pull_checks
-from bot.features.pulls.merging.check_verdict import judge_blocked, list_final_failures
 from bot.features.pulls.merging.remote_repository import find_remote_repository
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience

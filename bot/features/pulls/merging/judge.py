@@ -10,7 +10,7 @@ from itertools import takewhile
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinStage
 from bot.features.pulls.merging.candidate import WAIT, Hold, MarkReady, Merged, ReadyToMerge, UpdateBranch, Verdict
-from bot.features.pulls.merging.check_verdict import (
+from bot.features.pulls.merging.check_guard import (
     CHECKS_GRACE_PERIOD,
     find_check_hold,
     judge_merge_state,

@@ -13,7 +13,7 @@ from bot.features.pulls.merging.candidate import (
     UpdateBranch,
     Verdict,
 )
-from bot.features.pulls.merging.check_verdict import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK
+from bot.features.pulls.merging.check_guard import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK
 from bot.features.pulls.merging.fact_reader import FactReader
 from bot.features.pulls.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.late_updates import LateUpdateFinder

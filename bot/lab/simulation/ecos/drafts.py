@@ -15,7 +15,7 @@ from bot.features.plans.drafts.messages import DraftProposed
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos.watch import StartedCrew
-from bot.lab.simulation.verdict import Violation
+from bot.lab.simulation.result import Violation
 from bot.record.action import Reply
 from bot.record.payload import Decided
 from bot.record.text import TextLookup

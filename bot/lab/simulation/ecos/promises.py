@@ -15,7 +15,7 @@ from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos import drafts
 from bot.lab.simulation.ecos.github import APP_ID
 from bot.lab.simulation.ecos.watch import Watch
-from bot.lab.simulation.verdict import Violation
+from bot.lab.simulation.result import Violation
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record import codec
 from bot.record.action import Reply, Restore, WithdrawOwnComment, make_action_id

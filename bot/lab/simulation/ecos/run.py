@@ -27,9 +27,9 @@ from bot.lab.simulation.ecos.promises import broken, differing
 from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.nemesis import Nemesis
 from bot.lab.simulation.options import Options
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.run import Simulation
 from bot.lab.simulation.timeline import SECOND, Micros
-from bot.lab.simulation.verdict import Violation
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record import codec
 from bot.record.payload import WebhookDeliveriesReconciled, make_webhook_cause

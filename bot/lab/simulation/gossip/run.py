@@ -9,9 +9,9 @@ from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.gossip.members import Gossiper, Gossipers
 from bot.lab.simulation.nemesis import Nemesis
 from bot.lab.simulation.options import MILLI, Options
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.run import Simulation
 from bot.lab.simulation.timeline import SECOND
-from bot.lab.simulation.verdict import Violation
 
 TOPICS = ("a", "b", "c")
 """In the end all members know the first two, and some the last."""

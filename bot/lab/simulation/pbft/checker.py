@@ -9,7 +9,7 @@ from bot.consensus.quorum import NodeId
 from bot.lab.simulation.disk import Disk
 from bot.lab.simulation.host import Host, Program
 from bot.lab.simulation.pbft.setup import Setup
-from bot.lab.simulation.verdict import Violation
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.world import World
 from bot.log.history import Change
 from bot.record.entry import CommittedEntry

@@ -10,7 +10,7 @@ from bot.consensus.pbft.storage import RecordKind
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.pbft.checker import DISPUTED, FALSE
 from bot.lab.simulation.pbft.members import Group, Process
-from bot.lab.simulation.verdict import Violation
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.world import World
 from bot.log.errors import Disputed, NotCommitted, OutcomeUnknown
 from bot.log.port import TERM_STARTED

@@ -10,9 +10,9 @@ from bot.lab.simulation.pbft.clients import Clients
 from bot.lab.simulation.pbft.liar import Liar
 from bot.lab.simulation.pbft.members import Group
 from bot.lab.simulation.pbft.setup import Setup
+from bot.lab.simulation.result import Violation
 from bot.lab.simulation.run import Simulation
 from bot.lab.simulation.timeline import SECOND, Micros
-from bot.lab.simulation.verdict import Violation
 
 _STEP = 50 * MILLI
 _HEALING = 150

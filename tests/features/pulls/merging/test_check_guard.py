@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import FOREVER
 from bot.features.pulls.merging.candidate import WAIT
-from bot.features.pulls.merging.check_verdict import find_check_hold, judge_merge_state
+from bot.features.pulls.merging.check_guard import find_check_hold, judge_merge_state
 from tests.features.pulls.merging.judge_harness import (
     ASKED_AT,
     NOW,
