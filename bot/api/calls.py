@@ -114,7 +114,7 @@ class Calls:
                     yield receipt
                 case Failed(reason=reason, retry_at=None):
                     yield reason
-                case Unparked(verdict=UnparkChoice.DROP):
+                case Unparked(choice=UnparkChoice.DROP):
                     yield "the operator dropped the call"
                 case _:
                     pass

@@ -58,7 +58,7 @@ class Matching:
 
 @dataclass(frozen=True, slots=True)
 class PairReview:
-    """The reviewer's verdict on the work that was matched with one item of the plan."""
+    """The reviewer's judgement of the work that was matched with one item of the plan."""
 
     theory: FactId
     right: tuple[FactId, ...] = ()
@@ -69,7 +69,7 @@ class PairReview:
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """The reviewer's answer about the matcher's pairs. A pair without a verdict counts as wrong."""
+    """The reviewer's answer about the matcher's pairs. A pair without a judgement counts as wrong."""
 
     pairs: tuple[PairReview, ...]
 
@@ -109,9 +109,9 @@ def fit_match_to_item(item_match: Match, item: TheoryFact) -> Match:
 
 def parse_reviewed_pairs(answer: str) -> tuple[frozenset[PlanWorkPair], frozenset[PlanWorkPair]]:
     """Return the pairs that a reviewer's answer accepts, and those that it rejects. Raises :class:`MalformedJson`."""
-    verdicts = parse_dataclass(Review, answer).pairs
-    right = frozenset(PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.right)
-    wrong = frozenset(PlanWorkPair(verdict.theory, work) for verdict in verdicts for work in verdict.wrong)
+    judgements = parse_dataclass(Review, answer).pairs
+    right = frozenset(PlanWorkPair(judgement.theory, work) for judgement in judgements for work in judgement.right)
+    wrong = frozenset(PlanWorkPair(judgement.theory, work) for judgement in judgements for work in judgement.wrong)
     return right, wrong
 
 
@@ -124,9 +124,9 @@ def normalize_answer(role: Part, text: str, brief: Brief, previous_answer: str |
     """
     if role is Part.MATCHING:
         return serialize_answer(_normalize_matching(parse_model_answer(Matching, text), brief))
-    verdicts = parse_model_answer(Review, text).pairs
+    judgements = parse_model_answer(Review, text).pairs
     review = serialize_answer(
-        Review(tuple(replace(verdict, why=verdict.why[:MAX_REASON_LENGTH]) for verdict in verdicts))
+        Review(tuple(replace(judgement, why=judgement.why[:MAX_REASON_LENGTH]) for judgement in judgements))
     )
     right, wrong = parse_reviewed_pairs(review)
     pairs_to_review = parse_matched_pairs(previous_answer or "")

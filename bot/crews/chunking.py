@@ -80,16 +80,16 @@ def narrow_answer(role: Part, answer: str, brief: Brief) -> str:
         return _merge_matchings([parse_dataclass(Matching, answer)], brief)
     line_ids = {fact.id for fact in brief.theory}
     work_ids = {fact.id for fact in brief.work}
-    verdicts = (
+    judgements = (
         replace(
-            verdict,
-            right=tuple(work_id for work_id in verdict.right if work_id in work_ids),
-            wrong=tuple(work_id for work_id in verdict.wrong if work_id in work_ids),
+            judgement,
+            right=tuple(work_id for work_id in judgement.right if work_id in work_ids),
+            wrong=tuple(work_id for work_id in judgement.wrong if work_id in work_ids),
         )
-        for verdict in parse_dataclass(Review, answer).pairs
-        if verdict.theory in line_ids
+        for judgement in parse_dataclass(Review, answer).pairs
+        if judgement.theory in line_ids
     )
-    return serialize_answer(Review(tuple(verdict for verdict in verdicts if verdict.right or verdict.wrong)))
+    return serialize_answer(Review(tuple(judgement for judgement in judgements if judgement.right or judgement.wrong)))
 
 
 def merge_answers(role: Part, answers: Sequence[tuple[Brief, str]], brief: Brief) -> str:
@@ -97,7 +97,7 @@ def merge_answers(role: Part, answers: Sequence[tuple[Brief, str]], brief: Brief
     narrowed = [(chunk, narrow_answer(role, answer, chunk)) for chunk, answer in answers]
     if role is Part.REVIEW:
         reviews = (parse_dataclass(Review, answer) for _, answer in narrowed)
-        return serialize_answer(Review(tuple(verdict for review in reviews for verdict in review.pairs)))
+        return serialize_answer(Review(tuple(judgement for review in reviews for judgement in review.pairs)))
     matchings = [(chunk, parse_dataclass(Matching, answer)) for chunk, answer in narrowed]
     # With only some of the work, a model misses what the rest does. So a gap must be one in each chunk, without work.
     doubted_ids: set[FactId] = set()

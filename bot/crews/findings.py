@@ -8,8 +8,8 @@ from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 
 
-class PlanItemVerdict(StrEnum):
-    """The verdict on an item of the plan, based on its checkbox and the work that was found for it."""
+class PlanItemStatus(StrEnum):
+    """The status of an item of the plan, based on its checkbox and the work that was found for it."""
 
     DONE = "done"
     """All of the work is closed."""
@@ -33,7 +33,7 @@ class PlanItemVerdict(StrEnum):
 class Found:
     """The finding for one item of the plan, or for one piece of work that matches no item."""
 
-    finding: PlanItemVerdict
+    finding: PlanItemStatus
     item: TheoryFact | None
     """The item of the plan, or None for unplanned work."""
     works: tuple[WorkFact, ...]
@@ -43,12 +43,12 @@ class Found:
     @property
     def contradicts_box(self) -> bool:
         """Whether the item is ticked though work is open or all was dropped, or is not ticked though all is done."""
-        return self.item is not None and _classify_by_states(self.item, self.works) is PlanItemVerdict.CONTRADICTION
+        return self.item is not None and _classify_by_states(self.item, self.works) is PlanItemStatus.CONTRADICTION
 
     @property
     def is_known_to_readers(self) -> bool:
         """Whether the item names its own work and agrees with it, so that the plan says all of this itself."""
-        agrees = self.finding in (PlanItemVerdict.DONE, PlanItemVerdict.UNDERWAY)
+        agrees = self.finding in (PlanItemStatus.DONE, PlanItemStatus.UNDERWAY)
         return agrees and self.item is not None and self.item.names_its_work
 
 
@@ -85,7 +85,7 @@ def compute_findings(
     item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item, work_to_do)
     return (
         *(map(_downgrade_unproven_contradiction, item_findings) if guessed else item_findings),
-        *(Found(PlanItemVerdict.UNPLANNED, None, (work,)) for work in unplanned_work),
+        *(Found(PlanItemStatus.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
 
@@ -127,27 +127,27 @@ def _find_work_to_do(brief: Brief, *, guessed: bool, names_gaps: bool) -> set[Fa
 def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
     """Turn a contradiction into a doubt, unless the plan itself names the work."""
     is_named = item_finding.item is not None and item_finding.item.names_its_work
-    if item_finding.finding is PlanItemVerdict.CONTRADICTION and not is_named:
-        return replace(item_finding, finding=PlanItemVerdict.DOUBT)
+    if item_finding.finding is PlanItemStatus.CONTRADICTION and not is_named:
+        return replace(item_finding, finding=PlanItemStatus.DOUBT)
     return item_finding
 
 
-def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemVerdict:
+def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemStatus:
     if item.names_other_work:
-        return PlanItemVerdict.OUTSIDE
-    verdict = _classify_by_states(item, works)
-    if explanation is None or verdict not in (PlanItemVerdict.DONE, PlanItemVerdict.UNDERWAY):
-        return verdict
+        return PlanItemStatus.OUTSIDE
+    status = _classify_by_states(item, works)
+    if explanation is None or status not in (PlanItemStatus.DONE, PlanItemStatus.UNDERWAY):
+        return status
     if explanation.conflict:
-        return PlanItemVerdict.CONTRADICTION
-    return PlanItemVerdict.PARTLY if explanation.missing else verdict
+        return PlanItemStatus.CONTRADICTION
+    return PlanItemStatus.PARTLY if explanation.missing else status
 
 
-def _classify_by_states(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemVerdict:
+def _classify_by_states(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemStatus:
     states = {work.state for work in works if counts_as_work(work)}
     if not states:
-        return PlanItemVerdict.CONTRADICTION if item.ticked and works else PlanItemVerdict.MISSING
+        return PlanItemStatus.CONTRADICTION if item.ticked and works else PlanItemStatus.MISSING
     is_open = ItemState.OPEN in states
     if item.ticked is is_open:
-        return PlanItemVerdict.CONTRADICTION
-    return PlanItemVerdict.UNDERWAY if is_open else PlanItemVerdict.DONE
+        return PlanItemStatus.CONTRADICTION
+    return PlanItemStatus.UNDERWAY if is_open else PlanItemStatus.DONE

@@ -61,7 +61,7 @@ class ProposedIssue:
     """The parts of the plan that filing copies below ``body``. Several issues may share one."""
 
 
-class Verdict(StrEnum):
+class LeftOutKind(StrEnum):
     """Why a part of the plan gets no issue."""
 
     DONE = "done"
@@ -80,7 +80,7 @@ class LeftOut:
     """The id of an open line, or words from the plan's prose."""
     why: str
     """The reason for leaving the part out. It is empty if nobody gave one."""
-    verdict: Verdict = Verdict.OTHER
+    verdict: LeftOutKind = LeftOutKind.OTHER
     files: tuple[str, ...] = ()
     """The files that show that the part is done, each as ``repository:path``."""
 

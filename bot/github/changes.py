@@ -18,14 +18,14 @@ from bot.github.objects import (
     GitHubRepository,
     GitHubShape,
     Id,
-    parse_review_verdict,
+    parse_review_stance,
     parse_shape,
     to_instant,
 )
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 from bot.github.reader import RestIssue, build_repository_path, has_no_list, parse_answer, require_answer
 from bot.github.watch import report_unreadable
-from bot.record.snapshots import Verdict
+from bot.record.snapshots import ReviewStance
 
 Json = dict[str, Any]
 T = TypeVar("T")
@@ -87,8 +87,8 @@ class Review(GitHubShape):
     commit_id: str | None = None
 
     @property
-    def verdict(self) -> Verdict | None:
-        return parse_review_verdict(self.state)
+    def stance(self) -> ReviewStance | None:
+        return parse_review_stance(self.state)
 
 
 class NumberedItem(GitHubShape):

@@ -17,7 +17,7 @@ from bot.github.watch import report_unreadable
 from bot.record.comment import MAX_COMMENT_NUMBER
 from bot.record.import_pages import RelationSummary
 from bot.record.policy import RepositoryCandidate
-from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
+from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, ReviewStance
 from bot.text.pull_names import find_issue_number_in_branch
 from bot.text.section import strip_sections
 from bot.text.skills import build_assignee_and_label_marks
@@ -312,12 +312,12 @@ class Comment(GitHubShape):
     user: GitHubAccount | None = None
 
 
-def parse_review_verdict(state: str | None) -> Verdict | None:
-    """Return the verdict that a review's ``state`` means, or None for a review that only comments.
+def parse_review_stance(state: str | None) -> ReviewStance | None:
+    """Return the stance that a review's ``state`` means, or None for a review that only comments.
 
     REST writes the ``state`` in capitals, and webhooks do not.
     """
-    return next((verdict for verdict in Verdict if verdict == (state or "").lower()), None)
+    return next((stance for stance in ReviewStance if stance == (state or "").lower()), None)
 
 
 class GitHubInstallation(ObjectWithId):

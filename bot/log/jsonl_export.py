@@ -68,7 +68,7 @@ def verify_export(lines: Iterable[bytes]) -> LogCheck:
             parsed_count += 1
             yield row
 
-    verdict = verify_chain(parse_lines())
-    if verdict.is_valid and parse_error is not None:
+    verification = verify_chain(parse_lines())
+    if verification.is_valid and parse_error is not None:
         return LogCheck(parsed_count, Index(parsed_count + 1), parse_error)
-    return verdict
+    return verification

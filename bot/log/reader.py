@@ -208,8 +208,8 @@ class LedgerReader:
                 checked_count += 1
 
         try:
-            verdict = verify_chain(read_and_count())
-            return verdict if not verdict.is_valid else self._verify_texts(verdict)
+            verification = verify_chain(read_and_count())
+            return verification if not verification.is_valid else self._verify_texts(verification)
         except (apsw.Error, TypeError, ValueError) as error:
             return LogCheck(checked_count, Index(checked_count + 1), f"cannot be read: {error}")
 

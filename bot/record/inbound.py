@@ -6,13 +6,14 @@ whether a snapshot is newer than the state.
 """
 
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 from bot.record.import_pages import PageListed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
-from bot.record.snapshots import Branches, Marks, Verdict
+from bot.record.snapshots import Branches, Marks, ReviewStance
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
 from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
 from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noqa: PLC0414
@@ -60,6 +61,8 @@ class InstallationChange(StrEnum):
 class CommentWritten:
     """The event that a comment was created or edited. The sender wrote its current text."""
 
+    STORED_NAMES = MappingProxyType({"stance": "verdict"})
+
     source: Source
     item: ItemSnapshot
     comment: CommentSnapshot
@@ -77,8 +80,8 @@ class CommentWritten:
 
     The webhook of a closing comment may arrive before the webhook of the closing itself.
     """
-    verdict: Verdict | None = None
-    """For a review, its verdict on ``commit``."""
+    stance: ReviewStance | None = None
+    """For a review, its stance on ``commit``."""
     commit: str | None = None
 
 

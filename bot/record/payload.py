@@ -5,6 +5,7 @@ that cannot be decided gets ``Parked`` instead.
 """
 
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import (
@@ -251,8 +252,10 @@ class UnparkChoice(StrEnum):
 class Unparked:
     """The log entry that says that a person retried or dropped a parked cause."""
 
+    STORED_NAMES = MappingProxyType({"choice": "verdict"})
+
     cause: str
-    verdict: UnparkChoice
+    choice: UnparkChoice
     by: str
 
 

@@ -141,7 +141,7 @@ class CommentSnapshot:
     updated_at: Instant
 
 
-class Verdict(StrEnum):
+class ReviewStance(StrEnum):
     APPROVED = "approved"
     CHANGES_REQUESTED = "changes_requested"
     DISMISSED = "dismissed"

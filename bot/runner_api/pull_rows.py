@@ -15,7 +15,7 @@ class PullDetails(TypedDict, total=False):
     conflicts: bool | None
     """Whether the pull request has merge conflicts, or null while that is unknown."""
     verdicts: dict[str, str]
-    """The newest verdict of each reviewer, by login."""
+    """The newest stance of each reviewer, by login."""
     needs_repair: list[str]
 
 

@@ -15,7 +15,7 @@ def make_review_answer(right: Mapping[str, list[str]], wrong: Mapping[str, list[
 
     ``why`` is the reason that is given for each item in ``wrong``.
     """
-    verdicts = [
+    judgements = [
         {
             "theory": item,
             "right": right.get(item, []),
@@ -24,4 +24,4 @@ def make_review_answer(right: Mapping[str, list[str]], wrong: Mapping[str, list[
         }
         for item in sorted({*right, *wrong})
     ]
-    return json.dumps({"pairs": verdicts}, separators=(",", ":"))
+    return json.dumps({"pairs": judgements}, separators=(",", ":"))

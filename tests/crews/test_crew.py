@@ -128,7 +128,7 @@ def test_matcher_answer_with_unknown_ids_or_malformed_json_is_rejected(answer: s
         (make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}, "\ud83d"), "expected Unicode text"),
     ],
 )
-def test_review_with_missing_conflicting_or_malformed_verdicts_is_rejected(answer: str, says: str) -> None:
+def test_review_with_missing_conflicting_or_malformed_judgements_is_rejected(answer: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
         normalize_answer(Part.REVIEW, answer, PLAN, make_matching_answer(T2=["W2"], T3=["W3"]))
 
@@ -156,7 +156,7 @@ def test_pairs_already_named_in_the_plan_are_removed_from_the_matcher_answer() -
     ) == make_matching_answer(T2=["W2"])
 
 
-def test_pair_without_a_reviewer_verdict_is_left_out_of_the_result(home: CrewHarness) -> None:
+def test_pair_without_a_reviewer_judgement_is_left_out_of_the_result(home: CrewHarness) -> None:
     steps = (
         Step("matching", make_matching_answer(T2=["W2"], T3=["W3"])),
         Step("review", make_review_answer({"T1": ["W1"], "T2": ["W2"]}, {})),

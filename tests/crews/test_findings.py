@@ -6,13 +6,13 @@ import pytest
 
 from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.findings import PlanItemVerdict, compute_findings
+from bot.crews.findings import PlanItemStatus, compute_findings
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")
 
 
-def summarize_findings(brief: Brief, *pairs: PlanWorkPair) -> list[tuple[str, PlanItemVerdict, tuple[str, ...]]]:
+def summarize_findings(brief: Brief, *pairs: PlanWorkPair) -> list[tuple[str, PlanItemStatus, tuple[str, ...]]]:
     """Return each finding as a tuple of its item's id (or ``-``), its kind, and the ids of its work."""
     return [
         (result.item.id if result.item else "-", result.finding, tuple(work.id for work in result.works))
@@ -20,7 +20,7 @@ def summarize_findings(brief: Brief, *pairs: PlanWorkPair) -> list[tuple[str, Pl
     ]
 
 
-def classify_single_item(item: TheoryFact, *works: WorkFact) -> PlanItemVerdict:
+def classify_single_item(item: TheoryFact, *works: WorkFact) -> PlanItemStatus:
     """Return the finding for a plan with only ``item``, which is paired with all of ``works``."""
     pairs = [PlanWorkPair(item.id, work.id) for work in works]
     (result,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
@@ -29,14 +29,14 @@ def classify_single_item(item: TheoryFact, *works: WorkFact) -> PlanItemVerdict:
 
 def test_sample_plan_gives_the_expected_finding_for_every_item() -> None:
     assert summarize_findings(BRIEF) == [
-        ("T2", PlanItemVerdict.DONE, ("W1", "W2")),
-        ("T3", PlanItemVerdict.UNDERWAY, ("W3", "W4", "W5")),
-        ("T4", PlanItemVerdict.MISSING, ()),
-        ("T5", PlanItemVerdict.CONTRADICTION, ("W6",)),
-        ("T6", PlanItemVerdict.CONTRADICTION, ("W1",)),
-        ("T7", PlanItemVerdict.MISSING, ()),
-        ("T8", PlanItemVerdict.MISSING, ()),
-        ("-", PlanItemVerdict.UNPLANNED, ("W7",)),
+        ("T2", PlanItemStatus.DONE, ("W1", "W2")),
+        ("T3", PlanItemStatus.UNDERWAY, ("W3", "W4", "W5")),
+        ("T4", PlanItemStatus.MISSING, ()),
+        ("T5", PlanItemStatus.CONTRADICTION, ("W6",)),
+        ("T6", PlanItemStatus.CONTRADICTION, ("W1",)),
+        ("T7", PlanItemStatus.MISSING, ()),
+        ("T8", PlanItemStatus.MISSING, ()),
+        ("-", PlanItemStatus.UNPLANNED, ("W7",)),
     ]
 
 
@@ -49,17 +49,17 @@ GIVEN_UP = make_work_fact(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
 @pytest.mark.parametrize(
     ("works", "ticked", "unticked", "without_box"),
     [
-        ((), PlanItemVerdict.MISSING, PlanItemVerdict.MISSING, PlanItemVerdict.MISSING),
-        ((GIVEN_UP,), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.MISSING, PlanItemVerdict.MISSING),
-        ((OPEN,), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.UNDERWAY, PlanItemVerdict.UNDERWAY),
-        ((OPEN, CLOSED), PlanItemVerdict.CONTRADICTION, PlanItemVerdict.UNDERWAY, PlanItemVerdict.UNDERWAY),
-        ((CLOSED, MERGED), PlanItemVerdict.DONE, PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DONE),
-        ((MERGED, GIVEN_UP), PlanItemVerdict.DONE, PlanItemVerdict.CONTRADICTION, PlanItemVerdict.DONE),
+        ((), PlanItemStatus.MISSING, PlanItemStatus.MISSING, PlanItemStatus.MISSING),
+        ((GIVEN_UP,), PlanItemStatus.CONTRADICTION, PlanItemStatus.MISSING, PlanItemStatus.MISSING),
+        ((OPEN,), PlanItemStatus.CONTRADICTION, PlanItemStatus.UNDERWAY, PlanItemStatus.UNDERWAY),
+        ((OPEN, CLOSED), PlanItemStatus.CONTRADICTION, PlanItemStatus.UNDERWAY, PlanItemStatus.UNDERWAY),
+        ((CLOSED, MERGED), PlanItemStatus.DONE, PlanItemStatus.CONTRADICTION, PlanItemStatus.DONE),
+        ((MERGED, GIVEN_UP), PlanItemStatus.DONE, PlanItemStatus.CONTRADICTION, PlanItemStatus.DONE),
     ],
     ids=["no work", "given up", "open", "partly open", "closed", "closed and given up"],
 )
 def test_finding_depends_on_the_checkbox_and_the_state_of_linked_work(
-    works: tuple[WorkFact, ...], ticked: PlanItemVerdict, unticked: PlanItemVerdict, without_box: PlanItemVerdict
+    works: tuple[WorkFact, ...], ticked: PlanItemStatus, unticked: PlanItemStatus, without_box: PlanItemStatus
 ) -> None:
     assert classify_single_item(make_task_fact(1, "Ledger", True, under=0), *works) is ticked
     assert classify_single_item(make_task_fact(1, "Ledger", False, under=0), *works) is unticked
@@ -70,22 +70,22 @@ def test_plan_item_that_names_its_work_gets_no_other_from_a_crew() -> None:
     brief = replace(BRIEF, theory=(make_task_fact(1, "Ledger", False, 1, under=0),), work=(OPEN, CLOSED))
 
     assert summarize_findings(brief) == [
-        ("T1", PlanItemVerdict.UNDERWAY, ("W1",)),
-        ("-", PlanItemVerdict.UNPLANNED, ("W2",)),
+        ("T1", PlanItemStatus.UNDERWAY, ("W1",)),
+        ("-", PlanItemStatus.UNPLANNED, ("W2",)),
     ]
     assert summarize_findings(brief, PlanWorkPair(T1, W2)) == summarize_findings(brief)
 
 
 def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradiction() -> None:
-    def guessed(*named: int) -> PlanItemVerdict:
+    def guessed(*named: int) -> PlanItemStatus:
         line = make_task_fact(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
         return compute_findings(brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True)[0].finding
 
     assert [guessed(), guessed(2), guessed(1)] == [
-        PlanItemVerdict.DOUBT,
-        PlanItemVerdict.DONE,
-        PlanItemVerdict.CONTRADICTION,
+        PlanItemStatus.DOUBT,
+        PlanItemStatus.DONE,
+        PlanItemStatus.CONTRADICTION,
     ]
 
 
@@ -126,15 +126,15 @@ def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> N
 def test_part_of_a_linked_master_issue_is_never_unplanned_and_speaks_for_it() -> None:
     brief = replace(BRIEF, theory=(make_task_fact(1, "Log", None, under=0),), work=(OPEN, replace(CLOSED, part_of=W1)))
 
-    assert summarize_findings(brief) == [("T1", PlanItemVerdict.MISSING, ()), ("-", PlanItemVerdict.UNPLANNED, ("W1",))]
-    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemVerdict.DONE, ("W2",))]
+    assert summarize_findings(brief) == [("T1", PlanItemStatus.MISSING, ()), ("-", PlanItemStatus.UNPLANNED, ("W1",))]
+    assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemStatus.DONE, ("W2",))]
 
 
 def test_parent_task_is_reported_only_through_its_subtasks() -> None:
     tasks = (make_task_fact(1, "Agreement", True, under=0), make_task_fact(2, "Leases", True, 1, under=1))
 
     assert summarize_findings(replace(BRIEF, theory=tasks, work=(replace(MERGED, id=W1),))) == [
-        ("T2", PlanItemVerdict.DONE, ("W1",))
+        ("T2", PlanItemStatus.DONE, ("W1",))
     ]
 
 
@@ -143,12 +143,10 @@ def test_plain_reference_line_gets_a_finding_only_if_no_task_covers_its_work() -
     task = make_task_fact(2, "Log", False, 1)
 
     assert summarize_findings(replace(BRIEF, theory=(line,), work=(OPEN,))) == [
-        ("T1", PlanItemVerdict.UNDERWAY, ("W1",))
+        ("T1", PlanItemStatus.UNDERWAY, ("W1",))
     ]
     assert summarize_findings(replace(BRIEF, theory=(line, task), work=(OPEN,))) == [
-        ("T2", PlanItemVerdict.UNDERWAY, ("W1",))
+        ("T2", PlanItemStatus.UNDERWAY, ("W1",))
     ]
     dead = replace(GIVEN_UP, id=W1)
-    assert summarize_findings(replace(BRIEF, theory=(line,), work=(dead,))) == [
-        ("T1", PlanItemVerdict.MISSING, ("W1",))
-    ]
+    assert summarize_findings(replace(BRIEF, theory=(line,), work=(dead,))) == [("T1", PlanItemStatus.MISSING, ("W1",))]

@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import FactId, Language
 from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, PlanWorkPair
-from bot.crews.findings import PlanItemVerdict, compute_findings
+from bot.crews.findings import PlanItemStatus, compute_findings
 from bot.crews.port import Finished
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
 from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
@@ -88,7 +88,7 @@ def unescape_markdown(markdown: str) -> str:
 @languages
 @each
 def test_injected_text_does_not_change_the_findings(text: str, language: Language) -> None:
-    def told(brief: Brief) -> list[tuple[PlanItemVerdict, list[FactId]]]:
+    def told(brief: Brief) -> list[tuple[PlanItemStatus, list[FactId]]]:
         return [(result.finding, [work.id for work in result.works]) for result in compute_findings(brief, PAIRS)]
 
     assert told(inject_text(text, language)) == told(BRIEF)

@@ -12,7 +12,7 @@ import pytest
 
 from bot.basics.vocabulary import FactId, ItemState, Language
 from bot.crews.brief import PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.findings import Found, PlanItemVerdict, compute_findings, counts_as_work
+from bot.crews.findings import Found, PlanItemStatus, compute_findings, counts_as_work
 from bot.features.plans.drafts.texts import TEXTS
 from bot.record.draft import DraftAuthorKind
 from tests.crews.gold import (
@@ -30,7 +30,7 @@ PLANS = pytest.mark.parametrize("gold", GOLD, ids=lambda gold: gold.name)
 LANGUAGES = pytest.mark.parametrize("language", Language)
 
 
-def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemVerdict) -> set[FactId]:
+def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemStatus) -> set[FactId]:
     """Return the ids of the plan items that have ``finding``. For unplanned work, return the id of the work."""
     return {result.item.id if result.item else result.works[0].id for result in results if result.finding is finding}
 
@@ -39,9 +39,9 @@ def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemVerdict)
 def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> None:
     found = compute_findings(gold.brief, gold.pairs | gold.given_up)
 
-    assert collect_ids_with_finding(found, PlanItemVerdict.CONTRADICTION) == gold.contradictions
-    assert collect_ids_with_finding(found, PlanItemVerdict.MISSING) == gold.missing
-    assert collect_ids_with_finding(found, PlanItemVerdict.UNPLANNED) == gold.unplanned
+    assert collect_ids_with_finding(found, PlanItemStatus.CONTRADICTION) == gold.contradictions
+    assert collect_ids_with_finding(found, PlanItemStatus.MISSING) == gold.missing
+    assert collect_ids_with_finding(found, PlanItemStatus.UNPLANNED) == gold.unplanned
     for result in found:
         if result.item is not None:
             works = {PlanWorkPair(result.item.id, work.id) for work in result.works}
@@ -55,8 +55,8 @@ def test_a_ticked_item_without_work_is_no_contradiction(gold: LabelledPlan) -> N
     found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
     dropped = {pair.theory for pair in gold.given_up}
-    assert collect_ids_with_finding(found, PlanItemVerdict.MISSING) == gold.missing - dropped
-    assert collect_ids_with_finding(found, PlanItemVerdict.CONTRADICTION) == gold.contradictions | (
+    assert collect_ids_with_finding(found, PlanItemStatus.MISSING) == gold.missing - dropped
+    assert collect_ids_with_finding(found, PlanItemStatus.CONTRADICTION) == gold.contradictions | (
         gold.missing & dropped
     )
 

@@ -314,13 +314,13 @@ def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
     everything = {str(item.id): [str(w.id) for w in PLAN.work] for item in PLAN.theory}
 
     def lying(_: Messages) -> Reply:
-        verdicts = [
+        judgements = [
             {"theory": item, "right": [], "wrong": [work], "why": next(words, "")}
             for item, works in everything.items()
             for work in works
         ]
-        verdicts[-1] |= {"right": [W3], "wrong": []}
-        return make_completion_reply(json.dumps({"pairs": verdicts}))
+        judgements[-1] |= {"right": [W3], "wrong": []}
+        return make_completion_reply(json.dumps({"pairs": judgements}))
 
     provider.behaviour = reply_by_agent(matching=make_matching_answer(**everything), review=lying)
     runs = [asking.run(make_crew_job()) for _ in range(4)]

@@ -6,7 +6,7 @@ from html.parser import HTMLParser
 import httpx
 
 from bot.crews.port import Finished, Job, Step
-from bot.crews.proposal import LeftOut, Proposal, Verdict
+from bot.crews.proposal import LeftOut, LeftOutKind, Proposal
 from bot.dashboard.web import Dashboard
 from bot.features.agents.sessions.yjs.store import EditStore
 from bot.features.agents.split.facts import SPLITS
@@ -58,7 +58,7 @@ class PlannedSite(Site):
     """A model has proposed one issue and asked one question. It gives ``answer`` to each job."""
 
     def __init__(self) -> None:
-        question = LeftOut("T3", "Mail or pager?", Verdict.QUESTION)
+        question = LeftOut("T3", "Mail or pager?", LeftOutKind.QUESTION)
         self.answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), (question,)))
         super().__init__(course=SimulationSettings(crew=self._plan))
         self.edit_body("anna", HERE, PLAN)

@@ -33,8 +33,8 @@ def list_suggested_items(harness: AgentHarness, login: str | None = "anna") -> l
     return [suggestion["other"]["name"] for suggestion in issue["similar"] if suggestion["pair"]]
 
 
-def post_verdict(harness: AgentHarness, login: str, verdict: str, pair: str = PAIR) -> int:
-    return Visitor(harness, login).post(PAGE, pair=pair, verdict=verdict).status_code
+def post_answer(harness: AgentHarness, login: str, answer: str, pair: str = PAIR) -> int:
+    return Visitor(harness, login).post(PAGE, pair=pair, verdict=answer).status_code
 
 
 def test_related_page_and_its_old_url_suggest_similar_items_without_existing_links(harness: AgentHarness) -> None:
@@ -50,12 +50,12 @@ def test_related_page_and_its_old_url_suggest_similar_items_without_existing_lin
 @pytest.mark.guard
 def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harness: AgentHarness) -> None:
     before = harness.state.applied_index
-    assert post_verdict(harness, "rita", "related") == post_verdict(harness, "rita", "reject") == 403
-    assert post_verdict(harness, "tom", "maybe") == post_verdict(harness, "tom", "related", "a/b") == 400
+    assert post_answer(harness, "rita", "related") == post_answer(harness, "rita", "reject") == 403
+    assert post_answer(harness, "tom", "maybe") == post_answer(harness, "tom", "related", "a/b") == 400
     assert Visitor(harness, "tom").post(PAGE, pair=PAIR, verdict="related", csrf="").status_code == 403
     assert harness.state.applied_index == before
 
-    assert post_verdict(harness, "tom", "duplicate") == 303
+    assert post_answer(harness, "tom", "duplicate") == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
     assert list_suggested_items(harness, "tom") == []
     assert Visitor(harness).json("/suggestions")["record"]["accepted"] == 1
@@ -82,7 +82,7 @@ def test_unauthorized_suggestion_acceptance_is_rejected_even_when_bypassing_the_
 
 def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restart(harness: AgentHarness) -> None:
     links = harness.list_links()
-    assert post_verdict(harness, "anna", "reject") == 303
+    assert post_answer(harness, "anna", "reject") == 303
     assert list_suggested_items(harness) == []
     harness.act_and_settle(acts.TransferIssue, "anna", "FLUENCE#21", RepoName("gerivdb", "DevTools"))
     harness.crash_and_restart()
@@ -93,7 +93,7 @@ def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restar
     assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
 
 
-def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(harness: AgentHarness) -> None:
+def test_suggestion_statistics_omit_answers_on_items_hidden_from_the_viewer(harness: AgentHarness) -> None:
     harness.create_issue("anna", "Vault", TITLE)
     harness.create_issue("anna", "DevTools", TITLE)
     harness.settle()
@@ -101,7 +101,7 @@ def test_suggestion_statistics_omit_verdicts_on_items_hidden_from_the_viewer(har
     pair = next(
         candidate for candidate in pairs if "DevTools" in candidate.split()[0] and "Vault" in candidate.split()[1]
     )
-    assert post_verdict(harness, "anna", "reject", pair) == 303
+    assert post_answer(harness, "anna", "reject", pair) == 303
     records = (Visitor(harness, who).json("/suggestions")["record"] for who in ("anna", None))
     assert [record["rejected"] for record in records] == [1, 0]
 

@@ -166,8 +166,8 @@ def test_verify_reports_the_index_of_the_entry_with_a_flipped_bit(tmp_path: Path
     data[data.index(f"{bad:04} {bad:04} ".encode()) + 2] ^= 1
     path.write_bytes(data)
     with LedgerReader(path) as reader:
-        verdict = reader.verify()
-        assert (verdict.bad, verdict.checked) == (bad, bad - 1)
+        verification = reader.verify()
+        assert (verification.bad, verification.checked) == (bad, bad - 1)
 
 
 @pytest.mark.parametrize(

@@ -236,9 +236,9 @@ def test_entries_for_replication_are_read_back_unchanged_including_uncommitted(h
 
 def test_verify_reports_text_that_does_not_match_its_digest(history: History) -> None:
     commit(history, slot(1), slot(2, 0, Text(HELLO.id, HELLO.salt, "other words")))
-    verdict = history.verify()
-    assert verdict.bad == 2
-    assert HELLO.id in str(verdict.reason)
+    verification = history.verify()
+    assert verification.bad == 2
+    assert HELLO.id in str(verification.reason)
 
 
 def test_the_last_three_snapshots_are_kept(history: History) -> None:

@@ -96,9 +96,9 @@ def missing(folder: Path, survivors: dict[str, bytes], answered: Answers) -> str
         except Misconfigured as error:
             return str(error)
         try:
-            verdict = ledger.verify()
-            if not verdict.is_valid:
-                return verdict.reason
+            verification = ledger.verify()
+            if not verification.is_valid:
+                return verification.reason
             for index, proposal in answered.items():
                 found = ledger.get_entry(index)
                 if found is None or found.entry.payload != proposal.payload:

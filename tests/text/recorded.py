@@ -25,14 +25,14 @@ _BOT_LOGIN = "user188"
 
 
 class Reference(NamedTuple):
-    """A reference from a recorded text to the item ``target``, with a verdict on whether it states a dependency."""
+    """A reference from a recorded text to the item ``target``, with a relation on whether it states a dependency."""
 
     repository: str
     item: int
     comment: int
     """The id of the comment, or 0 for the item's description."""
     target: str
-    verdict: str
+    relation: str
     """One of ``depends``, ``needed-by`` and ``none``."""
 
 
@@ -56,8 +56,8 @@ class RecordedText:
             word, mention = claim.guess or claim, claim.mention
             target = f"{mention.owner or owner}/{mention.repo or name}#{mention.number}".lower()
             if word.relation is Relation.DEPENDS_ON and target != f"{self.repository}#{self.item}":
-                verdict = "needed-by" if word.inverse else "depends"
-                reference = Reference(self.repository, self.item, self.comment, target, verdict)
+                relation = "needed-by" if word.inverse else "depends"
+                reference = Reference(self.repository, self.item, self.comment, target, relation)
                 yield reference, claim.guess is not None
 
 
@@ -97,8 +97,8 @@ def find_recording() -> Path | None:
 
 def read_labels() -> Iterator[Reference]:
     for line in LABELS_FILE.read_text(encoding="utf-8").splitlines()[1:]:
-        repository, item, comment, target, verdict = line.split("\t")
-        yield Reference(repository, int(item), int(comment), target, verdict)
+        repository, item, comment, target, relation = line.split("\t")
+        yield Reference(repository, int(item), int(comment), target, relation)
 
 
 def load_held_out_texts(path: Path) -> list[RecordedText]:
@@ -130,7 +130,7 @@ def score_recording(path: Path) -> Score:
     texts, judged = load_held_out_texts(path), set(read_labels())
     parsed = [dependency for text in texts for dependency in text.parse_dependencies()]
     found = {reference for reference, guess in parsed if not guess}
-    true = {reference for reference in judged if reference.verdict != "none"}
+    true = {reference for reference in judged if reference.relation != "none"}
     return Score(
         texts=len(texts),
         judged=len(judged),
@@ -143,7 +143,7 @@ def score_recording(path: Path) -> Score:
 
 
 def _has_no_label(reference: Reference, judged: set[Reference]) -> bool:
-    return all(reference._replace(verdict=other.verdict) != other for other in judged)
+    return all(reference._replace(relation=other.relation) != other for other in judged)
 
 
 def main() -> None:

@@ -70,12 +70,12 @@ def test_gate_passes_for_random_description_only_if_dependencies_are_resolved_an
         gate.edit_body(author, pull, text)
         gate.settle()
         assert gate.passes(pull) is free, f"{author}: {text}\n\n{gate.summary(pull)}"
-        assert nth % 4 or verdict_of_ecos_check(gate, pull) is free, f"{author}: {text}"
+        assert nth % 4 or conclusion_of_ecos_check(gate, pull) is free, f"{author}: {text}"
         seen.add(free)
     assert seen == {True, False}
 
 
-def verdict_of_ecos_check(gate: GateHarness, pull: str) -> bool:
+def conclusion_of_ecos_check(gate: GateHarness, pull: str) -> bool:
     """With a token, and without the App's state."""
     client = Client(gate.world, gate.now).signed_in()
 
@@ -93,7 +93,7 @@ def test_ecos_check_command_fails_when_another_issue_says_it_blocks_pull_request
     pull = gate.pull()
     gate.comment_and_settle("anna", "FLUENCE#20", f"Blocks gerivdb/{pull}")
     assert not gate.passes(pull)
-    assert not verdict_of_ecos_check(gate, pull)
+    assert not conclusion_of_ecos_check(gate, pull)
 
 
 def test_check_summary_is_same_for_private_and_nonexistent_repository() -> None:

@@ -65,11 +65,11 @@ def drop_command(environment: Mapping[str, str], cause: str) -> None:
     _retry_or_drop(environment, cause, UnparkChoice.DROP)
 
 
-def _retry_or_drop(environment: Mapping[str, str], cause: str, verdict: UnparkChoice) -> None:
-    """Have the running bot retry or drop a parked cause, as ``verdict`` says, and print its answer."""
+def _retry_or_drop(environment: Mapping[str, str], cause: str, choice: UnparkChoice) -> None:
+    """Have the running bot retry or drop a parked cause, as ``choice`` says, and print its answer."""
     with open_ledger_view(environment) as ledger_view:
         row = _find_parked_cause(strip_punctuation(cause), list_parked_causes(ledger_view.state))
-    answer = send_operator_request(environment, {"unpark": row.cause, "verdict": verdict.value})
+    answer = send_operator_request(environment, {"unpark": row.cause, "verdict": choice.value})
     show_result({"message": answer["text"]}, [answer["text"]])
 
 

@@ -20,8 +20,8 @@ def describe_pull_fields(entry: Mapping[str, Any]) -> Iterator[str]:
         yield f"branch {collapse_whitespace(entry['branch'])}"
     if entry.get("conflicts"):
         yield "has conflicts"
-    for login, verdict in entry.get("verdicts", {}).items():
-        yield f"{login}: {verdict.replace('_', ' ')}"
+    for login, stance in entry.get("verdicts", {}).items():
+        yield f"{login}: {stance.replace('_', ' ')}"
     if entry.get("needs_repair"):
         yield f"needs repair: {', '.join(entry['needs_repair'])}"
     if "verdict" in entry:

@@ -46,7 +46,7 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
         interpreter = _check_interpreter(crew_settings.python)
     budget = [] if state is None else [_check_daily_budget(crew_settings, state, now)]
     yield interpreter
-    others_passed = all(finding.verdict is FindingStatus.OK for finding in (interpreter, *budget))
+    others_passed = all(finding.status is FindingStatus.OK for finding in (interpreter, *budget))
     yield from _check_model(crew_settings, may_ask=others_passed)
     yield from budget
 
@@ -93,7 +93,7 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFin
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
     key_finding = _check_model_key(model)
-    if may_ask and key_finding.verdict is not FindingStatus.WARN:
+    if may_ask and key_finding.status is not FindingStatus.WARN:
         yield probe_model(settings, subject, name)
     else:
         yield report_skipped(subject, f"{name} is asked a question once the other checks of crews pass")

@@ -21,14 +21,14 @@ class FindingStatus(StrEnum):
 class DoctorFinding:
     """The result of one check of ``ecos doctor``, which is printed as one line."""
 
-    verdict: FindingStatus
+    status: FindingStatus
     about: str
     """The subject that was checked, such as "disk"."""
     words: str
     """The message: what was found and, for a problem, how to fix it."""
 
     def __str__(self) -> str:
-        return f"{self.verdict:<5}  {self.about}: {self.words}"
+        return f"{self.status:<5}  {self.about}: {self.words}"
 
 
 def report_ok(subject: str, message: str) -> DoctorFinding:

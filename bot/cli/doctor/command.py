@@ -129,9 +129,9 @@ def doctor_command(
     if isinstance(member_file, PbftFile) and not find_pbft_member_name(environment):  # it has never run here
         findings = [finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START]
         findings += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
-    passed = all(finding.verdict is not FindingStatus.WRONG for finding in findings)
+    passed = all(finding.status is not FindingStatus.WRONG for finding in findings)
     redact = terminal.redaction
-    rows = [{"level": row.verdict, "check": row.about, "message": redact(row.words)} for row in findings]
+    rows = [{"level": row.status, "check": row.about, "message": redact(row.words)} for row in findings]
     text = substitute_program_name(redact("\n".join(_render_findings(findings, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
@@ -148,9 +148,9 @@ def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> 
     only counted.
     """
     for status in FindingStatus:
-        lines = [str(finding) for finding in findings if finding.verdict is status]
+        lines = [str(finding) for finding in findings if finding.status is status]
         if status is FindingStatus.OK and lines and not everything:
-            yield from (str(row) for row in findings if row.verdict is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
+            yield from (str(row) for row in findings if row.status is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
             yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
             yield from lines
@@ -175,7 +175,7 @@ def _run_checks(
         return
     keyless = member not in (None, EXECUTOR_NAME)
     replica_findings = list(machine.check_replica(environment))
-    running = all(finding.verdict is FindingStatus.OK for finding in replica_findings)
+    running = all(finding.status is FindingStatus.OK for finding in replica_findings)
     run_mode = polling.detect_run_mode(environment, report)
     can_ask_github = running and not report.get("polling", {}).get("unreachable")
     if settings_fault:
@@ -233,7 +233,7 @@ def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorF
 
     This is for checks that lacked the settings or the log, where a pass cannot be trusted.
     """
-    return (finding for finding in findings if finding.verdict is not FindingStatus.OK)
+    return (finding for finding in findings if finding.status is not FindingStatus.OK)
 
 
 def _check_github(

@@ -91,10 +91,10 @@ def simulate_command(seed: int, minutes: float, replicas: int | None, above: str
         if above == PBFT
         else SIMULATIONS_BY_NAME[above](drawn(seed, replicas, seconds), whole=trace)
     )
-    verdict = simulation.verdict()
-    events = verdict.story if trace or not verdict.holds else ()
-    violations = [{"check": violation.check, "message": violation.found} for violation in verdict.violations]
-    figures = {"seed": seed, "counts": dict(verdict.counts), "digest": verdict.digest}
-    result = {"passed": verdict.holds, **figures, "violations": violations, "trace": events}
-    show_result(result, (*events, *verdict.lines(above)))
-    return 0 if verdict.holds else 1
+    outcome = simulation.build_result()
+    events = outcome.story if trace or not outcome.holds else ()
+    violations = [{"check": violation.check, "message": violation.found} for violation in outcome.violations]
+    figures = {"seed": seed, "counts": dict(outcome.counts), "digest": outcome.digest}
+    result = {"passed": outcome.holds, **figures, "violations": violations, "trace": events}
+    show_result(result, (*events, *outcome.lines(above)))
+    return 0 if outcome.holds else 1

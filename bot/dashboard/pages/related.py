@@ -13,7 +13,7 @@ from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
 from bot.dashboard.submitting import submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
-from bot.features.plans.suggestions.answers import VERDICTS, SuggestionAnswered
+from bot.features.plans.suggestions.answers import SUGGESTION_ANSWERS, SuggestionAnswered
 from bot.features.plans.suggestions.search import SuggestionSearch
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
@@ -22,7 +22,7 @@ from bot.state.visibility import may_link_items
 from bot.text.words import extract_keywords
 
 MAX_LISTED_ISSUES = 20
-_RELATION_BY_VERDICT = {"related": Relation.RELATES, "duplicate": Relation.DUPLICATES, "reject": Relation.RELATES}
+_RELATION_BY_ANSWER = {"related": Relation.RELATES, "duplicate": Relation.DUPLICATES, "reject": Relation.RELATES}
 _NO_RIGHT_TEXT = message(
     "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
 )
@@ -70,9 +70,9 @@ class LegacySuggestionsPage(RelatedPage):
 async def _show_related(viewer: Viewer, request: Request) -> RelatedPage:
     """Return the data of the page of related issues.
 
-    The number of verdicts is part of the cache key, so a verdict shows at once, even where pages may lag.
+    The number of answers is part of the cache key, so an answer shows at once, even where pages may lag.
     """
-    cache_key = "related", len(VERDICTS.of(viewer.audience.state))
+    cache_key = "related", len(SUGGESTION_ANSWERS.of(viewer.audience.state))
     return await request.parts.get_shared(PageCache).get_or_compute(
         cache_key, viewer, partial(_describe_newest_issues, request.parts)
     )
@@ -122,8 +122,8 @@ async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> LegacySu
     ``/suggestions``.
     """
     data = await _show_related(viewer, request)
-    verdicts = VERDICTS.of(viewer.audience.state).values()
-    accepted = [verdict.accepted for verdict in verdicts if all(map(viewer.audience.can_see_item, verdict.pair))]
+    answers = SUGGESTION_ANSWERS.of(viewer.audience.state).values()
+    accepted = [answer.accepted for answer in answers if all(map(viewer.audience.can_see_item, answer.pair))]
     return {
         **data,
         "status": "shown",
@@ -138,19 +138,19 @@ def _list_shared_title_words(pair: LinkablePair) -> list[str]:
     return [word for word in pair["item"].title.split() if other_keys.intersection(extract_keywords(word))]
 
 
-async def _handle_verdict_form(viewer: Viewer, request: Request) -> None:
-    """Record the viewer's verdict on a pair of similar items. Only a pair that the page offers is accepted."""
+async def _handle_answer_form(viewer: Viewer, request: Request) -> None:
+    """Record the viewer's answer about a pair of similar items. Only a pair that the page offers is accepted."""
     pair = request.form.get("pair", "")
-    verdict = request.form.get("verdict", "")
-    if verdict not in _RELATION_BY_VERDICT:
+    answer = request.form.get("verdict", "")
+    if answer not in _RELATION_BY_ANSWER:
         raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
     if pair not in (suggestion["pair"] for suggestion in _list_linkable_pairs(await _show_related(viewer, request))):
         raise UserMistake(message("This pair is not suggested at present. Load the page again."))
     source, target = (viewer.find_item(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
-    link = Link(source, _RELATION_BY_VERDICT[verdict], target)
+    link = Link(source, _RELATION_BY_ANSWER[answer], target)
     place = await _choose_linking_item(viewer, source, target)
-    inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
+    inbound = SuggestionAnswered(place, link, answer != "reject", viewer.user)
     if await submit_for_decision(request.parts, inbound):
         raise Forbidden(_NO_RIGHT_TEXT)
 
@@ -175,7 +175,7 @@ PAGES = (
         _show_related,
         menu=35,
         on_laptop=False,
-        action=_handle_verdict_form,
+        action=_handle_answer_form,
     ),
-    Page("/suggestions", message("Related"), "related.html", _show_legacy_suggestions, action=_handle_verdict_form),
+    Page("/suggestions", message("Related"), "related.html", _show_legacy_suggestions, action=_handle_answer_form),
 )

@@ -51,7 +51,7 @@ def format_for_copying(form: Mapping[str, str]) -> str:
 def separate_questions(proposal: str) -> tuple[list[str], str]:
     """Return the planner's questions, and the rest of the proposal's closing sections, all in Markdown."""
     ending = comment.extract_closing_sections(proposal)
-    titles = "|".join(re.escape(TEXTS[language].verdict_title(verdict="question")) for language in Language)
+    titles = "|".join(re.escape(TEXTS[language].left_out_title(kind="question")) for language in Language)
     section = re.search(rf"(?m)^### (?:{titles})\n+((?:- .*\n?)+)", ending)
     if section is None:
         return [], ending

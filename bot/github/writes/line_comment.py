@@ -1,6 +1,6 @@
 """Posts a comment on a line of a pull request's diff, or in its thread if GitHub takes none on that line.
 
-It gives no verdict, since nobody can request changes on their own pull request.
+It takes no stance, since nobody can request changes on their own pull request.
 
 https://docs.github.com/rest/pulls/comments#create-a-review-comment-for-a-pull-request
 """

@@ -226,14 +226,14 @@ def _checks(view: _View) -> Iterator[str]:
         for run in pull.checks if pull.open else ():
             text = f"{run.conclusion or run.status}: {_lines(words_of(run))}"
             yield f"check {run.name} on {view.item(place)} is {text}"
-            yield _verdict(run.name, view.item(place), passes=run.conclusion in PASSED)
+            yield _describe_check(run.name, view.item(place), passes=run.conclusion in PASSED)
         for status in pull.statuses if pull.open else ():
             text = _neutral(f"{status.state}: {status.description} {status.target_url}")
             yield f"status {status.context} on {view.item(place)} is {_COMMIT.sub('', text)}"
-            yield _verdict(status.context, view.item(place), passes=status.state == "success")
+            yield _describe_check(status.context, view.item(place), passes=status.state == "success")
 
 
-def _verdict(name: str, item: str, *, passes: bool) -> str:
+def _describe_check(name: str, item: str, *, passes: bool) -> str:
     """What a check run and a commit status have in common."""
     return f"verdict of {name} on {item}: {'passes' if passes else 'holds it'}"
 

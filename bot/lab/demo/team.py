@@ -67,7 +67,7 @@ class Team(Players):
             await self._round()
             if not self.held:
                 break
-        return await self._verdict(await play_obstacles(self))
+        return await self._conclude(await play_obstacles(self))
 
     async def _race(self) -> None:
         if (item := await self._best()) is None:
@@ -152,7 +152,7 @@ class Team(Players):
             await self.step(f"{name} reads the note of {note['by']}: {note['text']}")
         return True
 
-    async def _verdict(self, earlier: tuple[str, ...]) -> tuple[str, ...]:
+    async def _conclude(self, earlier: tuple[str, ...]) -> tuple[str, ...]:
         taken = (await self.call("ada", tools.Ready(PLAN, limit=100)))["taken"]
         visitors = [one["item"] for one in taken if self.watched and one["holder"] not in AGENTS]
         await self.stage.rest()

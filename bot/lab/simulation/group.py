@@ -19,9 +19,9 @@ class Replica(Host[Process]):
     def start(self, *, fresh: bool = False) -> None:
         """Raises ``Misconfigured`` if the disk is another member's, or damaged."""
         self.disk.failure = None
-        verdict = self.disk.verify()
-        if not verdict.is_valid:
-            raise Misconfigured(f"{to_replica_id(self.name)}: {verdict.bad}: {verdict.reason}")
+        verification = self.disk.verify()
+        if not verification.is_valid:
+            raise Misconfigured(f"{to_replica_id(self.name)}: {verification.bad}: {verification.reason}")
         self.process = process = Process(self, self._world, fresh=fresh, seed=self.dice.bits())
         self.started()
         self._tick(process)

@@ -87,7 +87,7 @@ class Simulation(ABC):
         trace = Trace(timeline, whole=whole)
         self._world = World(options, timeline, network, checks, trace, Witness())
 
-    def verdict(self) -> RunResult:
+    def build_result(self) -> RunResult:
         world = self._world
         violations: list[Violation] = []
         try:

@@ -101,15 +101,15 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     if whole is None:
         return BranchWork(reading, delivered)
     branch = _Branch(history, whole, reading.head, delivered)
-    verdicts = {work.issue: await branch.has_work(work) for work in delivered}
-    kept = tuple(issue for issue in verdicts if verdicts[issue])
-    lost = tuple(LostWork(issue, branch.list_named_commits(issue)) for issue in verdicts if verdicts[issue] is False)
+    has_work = {work.issue: await branch.has_work(work) for work in delivered}
+    kept = tuple(issue for issue in has_work if has_work[issue])
+    lost = tuple(LostWork(issue, branch.list_named_commits(issue)) for issue in has_work if has_work[issue] is False)
     if lost and not reading.is_final:
         # For a moment after a push, GitHub still shows the pull request with its earlier head.
         newer = await history.compare(reading.head, shown.head.ref)
         if newer and newer.total_commits:
             raise Outage("GitHub does not show the pull request's newest commit yet")
-    present = [work for work in delivered if verdicts[work.issue] is not False]
+    present = [work for work in delivered if has_work[work.issue] is not False]
     strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
     reading = replace(reading, strays=strays, unreported=branch.list_unreported(present))
     if parent := await _find_head_before_clean_merge(history, whole, shown):

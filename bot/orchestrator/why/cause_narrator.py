@@ -92,8 +92,8 @@ class CauseNarrator:
                 yield f"could not {actions.get(action, 'act')} ({action}): {reason}; {next_step}{doubt}"
             case Parked(_, reason):
                 yield f"parked: {reason}; `ecos parked retry` or `drop` settles it"
-            case Unparked(_, verdict, by):
-                yield f"{by} said: {verdict.value}"
+            case Unparked(_, choice, by):
+                yield f"{by} said: {choice.value}"
             case PolicyAdopted(hash_):
                 yield f"policy {hash_[:12]} adopted"
             case ConfigFilesRead(files):

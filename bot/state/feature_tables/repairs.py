@@ -5,6 +5,7 @@
 
 from enum import StrEnum
 from sys import maxsize
+from types import MappingProxyType
 from typing import NamedTuple
 
 from bot.basics.frozen import dataclass
@@ -131,10 +132,12 @@ class WithheldQuestion:
 class RepairState:
     """The reviews, repair requests and repair attempts of one open pull request."""
 
+    STORED_NAMES = MappingProxyType({"stances": "verdicts"})
+
     maker: str = ""
     """The agent that opened the pull request, named it in ``done``, or last took it. It is empty if no agent did."""
-    verdicts: tuple[tuple[UserId, int], ...] = ()
-    """For each reviewer, the rank of their newest verdict."""
+    stances: tuple[tuple[UserId, int], ...] = ()
+    """For each reviewer, the rank of their newest stance."""
     requests: tuple[Request, ...] = ()
     handed: tuple[str, ...] = ()
     """The keys of the causes that the last repair began with."""
@@ -142,7 +145,7 @@ class RepairState:
     """The keys of the failures for which an agent has called ``done``."""
     attempts: int = 0
     approvers: tuple[UserId, ...] = ()
-    """The people whose newest verdict approves the pull request."""
+    """The people whose newest stance approves the pull request."""
     excusable_after: str | None = None
     """The commit at which the last repair began, if that repair can still be taken out of ``attempts``.
 

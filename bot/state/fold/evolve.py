@@ -151,8 +151,8 @@ def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> No
             if cause in branch.waiting_causes:
                 parked = replace(branch.waiting_causes[cause], parked=reason, superseded=0)
                 branch.waiting_causes = branch.waiting_causes.set(cause, parked)
-        case Unparked(cause, verdict):
-            _resolve_parked_cause(branch, cause, verdict)
+        case Unparked(cause, choice):
+            _resolve_parked_cause(branch, cause, choice)
         case PolicyAdopted(hash_, policy):
             repository_history.apply_policy(branch, policy)
             branch.policy_hash = hash_
@@ -265,12 +265,12 @@ def _get_inbound_repo(inbound: Inbound) -> RepoId | None:
             return inbound.source.repository.id if inbound.source.repository else None
 
 
-def _resolve_parked_cause(branch: State, cause: str, verdict: UnparkChoice) -> None:
-    """Apply a person's ``verdict`` on a parked cause: let it be decided again, or drop it."""
+def _resolve_parked_cause(branch: State, cause: str, choice: UnparkChoice) -> None:
+    """Apply a person's ``choice`` on a parked cause: let it be decided again, or drop it."""
     waiting = branch.waiting_causes.get(cause)
     if waiting is None or waiting.parked is None:
         return
-    match verdict:
+    match choice:
         case UnparkChoice.RETRY:
             requeued = replace(waiting, parked=None, superseded=0)
             branch.waiting_causes = branch.waiting_causes.set(cause, requeued)

@@ -290,8 +290,8 @@ def _is_under_title_that_announces_steps(place: LineWithAncestors, *, is_bug_rep
             return False
         if _may_introduce_bug_reproduction_steps(title, is_bug_report=is_bug_report):
             continue
-        if (verdict := announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
-            return verdict
+        if (is_announced := announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
+            return is_announced
     return False
 
 

@@ -2,7 +2,7 @@
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import CommentId, IssueId, ItemKind
-from bot.github.objects import Comment, GitHubItem, parse_review_verdict, to_actor, to_instant
+from bot.github.objects import Comment, GitHubItem, parse_review_stance, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound, ReviewDismissed
@@ -38,20 +38,20 @@ def translate_comment_deleted(collector: TextCollector, event: CommentEvent | Re
 def translate_review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool) -> Inbound | None:
     """Translate the webhook of a review that was submitted or edited.
 
-    Return ``None`` for a new review without a text or a verdict: GitHub sends one with each comment on a
+    Return ``None`` for a new review without a text or a stance: GitHub sends one with each comment on a
     line. If GitHub does not say when a review was changed, the time of its pull request is used.
     """
     review = event.review
     pull = event.pull_request
-    verdict = parse_review_verdict(review.state)
-    if not (review.body or verdict or edited):
+    stance = parse_review_stance(review.state)
+    if not (review.body or stance or edited):
         return None
     changed_at = review.updated_at or pull.updated_at
     comment = Comment(review.id, review.submitted_at or changed_at, changed_at, review.body, review.user)
     review_id = make_comment_id(CommentKind.REVIEW, review.id)
     parts = _CommentParts(pull, comment, review_id, ItemKind.PULL_REQUEST)
     written = _build_comment_written(collector, event, parts, edited=edited)
-    return replace(written, verdict=verdict, commit=review.commit_id) if verdict else written
+    return replace(written, stance=stance, commit=review.commit_id) if stance else written
 
 
 def translate_review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:

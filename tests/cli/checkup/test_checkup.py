@@ -53,7 +53,7 @@ def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset
 def test_doctor_passes_all_checks_for_correctly_configured_app() -> None:
     found = looked_at(bodies(), owners=frozenset({"gerivdb"}))
 
-    assert {finding.verdict for finding in found} == {FindingStatus.OK}
+    assert {finding.status for finding in found} == {FindingStatus.OK}
     about = [finding.about for finding in found]
     assert {f"permission {name}" for name in PERMISSIONS} <= set(about)
     assert {f"event {name}" for name in EVENTS} <= set(about)
@@ -122,9 +122,9 @@ def test_doctor_lists_unaccepted_permissions_and_events_with_their_consequences(
         "event issue_comment": "wrong",
         "event status": "warn",
     }
-    for finding, (name, verdict) in zip(found, lacks.items(), strict=True):
+    for finding, (name, status) in zip(found, lacks.items(), strict=True):
         without = EFFECT_IF_MISSING[name.partition(" ")[2]]
-        assert finding.verdict == verdict
+        assert finding.status == status
         assert finding.words.startswith(f"has not accepted the {name}, so {without}: its owner")
 
 
@@ -132,11 +132,11 @@ def test_doctor_has_a_consequence_text_for_every_missing_permission_and_event() 
     assert set(EFFECT_IF_MISSING) == {f"{name}: {level}" for name, level in PERMISSIONS.items()} | set(EVENTS)
 
 
-@pytest.mark.parametrize(("skew", "verdict"), [(0, "ok"), (20_000, "ok"), (-40_000, "warn"), (90_000, "wrong")])
-def test_doctor_grades_clock_skew_against_github_as_ok_warn_or_wrong(skew: int, verdict: str) -> None:
+@pytest.mark.parametrize(("skew", "status"), [(0, "ok"), (20_000, "ok"), (-40_000, "warn"), (90_000, "wrong")])
+def test_doctor_grades_clock_skew_against_github_as_ok_warn_or_wrong(skew: int, status: str) -> None:
     (clock,) = [finding for finding in looked_at(bodies(), skew=skew) if finding.about == "clock"]
 
-    assert clock.verdict == verdict
+    assert clock.status == status
 
 
 def test_doctor_accepts_any_installation_when_there_is_no_policy() -> None:
@@ -231,5 +231,5 @@ def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy(
         "warn   repository gerivdb/Nowhere",
         "warn   master gerivdb/Nowhere#1",
     ]
-    assert [finding.verdict for finding in check_policy(State(), "", running=False)] == [FindingStatus.OK]
-    assert [finding.verdict for finding in check_policy(new, "", running=False)] == [FindingStatus.SKIP]
+    assert [finding.status for finding in check_policy(State(), "", running=False)] == [FindingStatus.OK]
+    assert [finding.status for finding in check_policy(new, "", running=False)] == [FindingStatus.SKIP]

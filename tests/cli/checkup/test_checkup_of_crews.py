@@ -22,12 +22,12 @@ SECRET = "sk-nobody-is-to-see-this"
 
 
 def told(state: State | None = None, **variables: str) -> dict[str, str]:
-    """By what each line is about, its verdict and words."""
+    """By what each line is about, its status and words."""
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
     found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
-    assert all(finding.verdict is not FindingStatus.WRONG for finding in found), "the template drafts all the same"
-    return {finding.about.removeprefix("crews, "): f"{finding.verdict} {finding.words}" for finding in found}
+    assert all(finding.status is not FindingStatus.WRONG for finding in found), "the template drafts all the same"
+    return {finding.about.removeprefix("crews, "): f"{finding.status} {finding.words}" for finding in found}
 
 
 def interpreter(folder: Path, prints: str) -> str:

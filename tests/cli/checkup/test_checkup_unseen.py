@@ -67,15 +67,15 @@ def test_doctor_does_not_pass_checks_that_need_unreadable_ledger_or_settings(
     assert not passed(ecos("doctor", "--all", **NO_CREW).out) & {"policy", "crews, budget"}
 
 
-@pytest.mark.parametrize(("free", "verdict"), [(9, "wrong"), (499, "warn"), (500, "ok")])
+@pytest.mark.parametrize(("free", "status"), [(9, "wrong"), (499, "warn"), (500, "ok")])
 def test_doctor_checks_free_disk_space_before_data_folder_exists(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, verdict: str
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, status: str
 ) -> None:
     given = {"ECOS_DATA_DIR": str(tmp_path / "not/yet")}
     assert f" MB free for {tmp_path}/not/yet" in machine.check_disk(given).words
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=free * machine.BYTES_PER_MB))
 
-    assert machine.check_disk(given).verdict == verdict
+    assert machine.check_disk(given).status == status
 
 
 def test_doctor_warns_when_disk_has_no_room_for_backup(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -83,7 +83,7 @@ def test_doctor_warns_when_disk_has_no_room_for_backup(tmp_path: Path, monkeypat
     os.truncate(get_ledger_path(tmp_path), 700 * machine.BYTES_PER_MB)  # sparse
     monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=600 * machine.BYTES_PER_MB))
 
-    assert machine.check_disk({"ECOS_DATA_DIR": str(tmp_path)}).verdict == "warn"
+    assert machine.check_disk({"ECOS_DATA_DIR": str(tmp_path)}).status == "warn"
 
 
 @pytest.mark.parametrize("body", [b"<html>", b"{}", b'{"checks": {}}'])
@@ -154,8 +154,8 @@ def test_doctor_does_not_pass_checks_for_which_the_bot_reports_no_data(
 def test_doctor_warns_about_work_stalled_in_progress() -> None:
     wait = PendingWork(BacklogKind.UPDATES, 1, Instant(0), IN_PROGRESS_REASON)
 
-    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS).verdict == "ok"
-    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS + 1).verdict == "warn"
+    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS).status == "ok"
+    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS + 1).status == "warn"
 
 
 def required_from(app: int) -> Mapping[str, Any]:
@@ -178,7 +178,7 @@ def test_doctor_passes_merge_gate_only_if_branch_rule_requires_check_from_ecos_a
 
     found = gates._check_gate(ask, 7, WAZAA, InstallationId(1))
 
-    assert re.match(words, f"{found.verdict} {found.words}")
+    assert re.match(words, f"{found.status} {found.words}")
 
 
 @pytest.mark.parametrize("answer", [{"status": 502}, {"status": 404}, {"reason": "timeout"}])

@@ -45,7 +45,7 @@ ABSENT = replace(READY, connected_agents=(), planner_obstacle=JobObstacle.NO_RUN
     ],
 )
 def test_each_fault_gets_one_warning_and_a_choice_gets_none(setup, warning):
-    warnings = [str(finding) for finding in judge_server_report(ServerReport(setup, ())) if finding.verdict == "warn"]
+    warnings = [str(finding) for finding in judge_server_report(ServerReport(setup, ())) if finding.status == "warn"]
 
     assert [warning in line for line in warnings] == ([True] if warning else [])
 
@@ -82,7 +82,7 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
             on_runner = await ecos(machines["builder"], "doctor")
             astray = await ecos(machines["builder"] | {"ECOS_URL": life.box.url}, "doctor")
 
-    assert [finding.about for finding in unrouted if finding.verdict == "warn"] == ["/rpc", "agents", "agents"]
+    assert [finding.about for finding in unrouted if finding.status == "warn"] == ["/rpc", "agents", "agents"]
     assert str(alone[-1]) == "skip   agents: their work is checked once a runner is connected"
     assert (own.runners.connected_agents, foreign.runners.connected_agents) == (("builder",), ())
     assert "ok     /rpc: " in on_server[1]

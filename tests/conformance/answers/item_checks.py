@@ -120,8 +120,8 @@ async def check_reactions(recording):
 async def check_reviews(recording):
     reviews = await recording.build_feedback_reader().fetch_reviews()
     for review, row in zip(reviews, recording.body, strict=True):
-        has_verdict = row["state"] not in ("COMMENTED", "PENDING")
-        assert review.verdict == (row["state"].lower() if has_verdict else None)
+        has_stance = row["state"] not in ("COMMENTED", "PENDING")
+        assert review.stance == (row["state"].lower() if has_stance else None)
 
 
 async def check_pull(recording):

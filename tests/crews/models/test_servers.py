@@ -232,6 +232,6 @@ def test_doctor_sends_one_test_question_to_the_model_and_reports_the_outcome(
 
     (found,) = (finding for finding in check_crews(given, None, Instant(0)) if finding.about == "crews, model")
 
-    assert re.match(line, f"{found.verdict} {found.words}")
+    assert re.match(line, f"{found.status} {found.words}")
     assert len(provider.asked) == 1
     assert not (tmp_path / "tape").exists()

@@ -1,4 +1,4 @@
-"""Verdicts of reviews, what other CIs report, and conflicts."""
+"""Stances of reviews, what other CIs report, and conflicts."""
 
 import pytest
 
@@ -19,7 +19,7 @@ def opened(world: World) -> int:
     return number
 
 
-def test_a_verdict_is_of_one_commit_and_can_be_dismissed(world: World) -> None:
+def test_a_stance_is_of_one_commit_and_can_be_dismissed(world: World) -> None:
     number, anna = opened(world), person(world, "anna")
     head = anna.json("GET", f"{REPO}/pulls/{number}")["head"]["sha"]
     review = world.act(acts.Review("anna", WAZAA, number, "", verdict="changes_requested"), START)

@@ -101,5 +101,5 @@ def must_be_found(plant: Plant, seeds: Iterable[int], run: Callable[[int], RunRe
         seed = next(failing, None)
 
     assert seed is not None, f"none of {seeds} fails in {by}"
-    verdict = run(seed)
-    assert verdict.holds, f"without the planted bug, seed {seed} has {verdict.violations}"
+    outcome = run(seed)
+    assert outcome.holds, f"without the planted bug, seed {seed} has {outcome.violations}"

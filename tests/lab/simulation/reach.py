@@ -79,8 +79,8 @@ def _run(seeds: range) -> None:
         options = replace(options, load=busy)
         if seed % LEASES == 0:
             options = replace(options, raft=replace(options.raft, lease_reads=True))
-        verdict = Run(options).verdict()
-        assert verdict.holds, "\n".join(verdict.lines())
+        outcome = Run(options).build_result()
+        assert outcome.holds, "\n".join(outcome.lines())
 
 
 def _read(report: dict[str, Any]) -> Reached:

@@ -52,10 +52,10 @@ EVENTS = (
 )
 
 
-def tally(above: str, verdicts: Iterable[RunResult], record: Record) -> Counter[str]:
+def tally(above: str, outcomes: Iterable[RunResult], record: Record) -> Counter[str]:
     """Raises ``AssertionError`` for the first that does not hold, with how to have it again."""
     counts: Counter[str] = Counter()
-    for one in verdicts:
+    for one in outcomes:
         assert one.holds, "\n".join([*one.story[-40:], *one.lines(above)])
         counts.update(one.counts)
         counts["seeds"] += 1

@@ -34,12 +34,12 @@ RARE = (
 """What few of these do, and some must."""
 
 
-def verdict(seed: int, tune: Tune) -> RunResult:
-    return EcosSimulation(tune(drawn(seed, seconds=SECONDS))).verdict()
+def outcome(seed: int, tune: Tune) -> RunResult:
+    return EcosSimulation(tune(drawn(seed, seconds=SECONDS))).build_result()
 
 
 def held(seed: int) -> RunResult:
-    return EcosSimulation(drawn(seed, seconds=SHORT)).verdict()
+    return EcosSimulation(drawn(seed, seconds=SHORT)).build_result()
 
 
 @pytest.mark.long
@@ -67,7 +67,7 @@ def test_what_is_rare_happens_too() -> None:
 def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
 
-    must_be_found(mutant.plant, mutant.seeds, partial(verdict, tune=mutant.tune), mutant.by)
+    must_be_found(mutant.plant, mutant.seeds, partial(outcome, tune=mutant.tune), mutant.by)
 
 
 @pytest.mark.long
@@ -76,8 +76,8 @@ def test_the_garbage_collector_changes_nothing() -> None:
     before = gc.get_threshold()
     try:
         gc.set_threshold(0)
-        never = verdict(3, upgrading)
+        never = outcome(3, upgrading)
         gc.set_threshold(10)
-        assert verdict(3, upgrading) == never
+        assert outcome(3, upgrading) == never
     finally:
         gc.set_threshold(*before)

@@ -56,14 +56,14 @@ BUGS = {
 }
 
 
-def verdict(seed: int) -> RunResult:
-    return GossipRun(drawn(seed, seconds=20)).verdict()
+def outcome(seed: int) -> RunResult:
+    return GossipRun(drawn(seed, seconds=20)).build_result()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("first", range(1, 101, 10))
 def test_seeds_hold(first: int) -> None:
-    for one in map(verdict, range(first, first + 10)):
+    for one in map(outcome, range(first, first + 10)):
         assert one.holds, "\n".join((*one.story, *one.lines("gossip")))
 
 
@@ -85,4 +85,4 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("name", BUGS)
 def test_a_planted_bug_is_found(name: str) -> None:
-    must_be_found(BUGS[name].plant, SEEDS, verdict, {BUGS[name].check})
+    must_be_found(BUGS[name].plant, SEEDS, outcome, {BUGS[name].check})

@@ -21,8 +21,8 @@ SECONDS = 30
 MUTANTS = ELECTIONS | LOG | MEMBERSHIP | CALLS
 
 
-def verdict(seed: int, tune: Tune) -> RunResult:
-    return Run(tune(drawn(seed, seconds=SECONDS))).verdict()
+def outcome(seed: int, tune: Tune) -> RunResult:
+    return Run(tune(drawn(seed, seconds=SECONDS))).build_result()
 
 
 def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -40,10 +40,10 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
 
-    must_be_found(mutant.plant, mutant.seeds, partial(verdict, tune=mutant.tune), mutant.by)
+    must_be_found(mutant.plant, mutant.seeds, partial(outcome, tune=mutant.tune), mutant.by)
 
 
 @pytest.mark.long
 def test_a_member_takes_no_snapshot_while_it_installs_one() -> None:
     """With this seed, one arrives just when the member's own is due."""
-    assert verdict(242, as_drawn).holds
+    assert outcome(242, as_drawn).holds

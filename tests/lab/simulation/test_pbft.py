@@ -31,9 +31,9 @@ EVENTS = (
 
 
 def counts_of(setup: Setup) -> Counter[str]:
-    verdict = PbftRun(setup).verdict()
-    assert verdict.holds, "\n".join((*verdict.story, *verdict.lines("pbft")))
-    return Counter(verdict.counts)
+    outcome = PbftRun(setup).build_result()
+    assert outcome.holds, "\n".join((*outcome.story, *outcome.lines("pbft")))
+    return Counter(outcome.counts)
 
 
 @pytest.mark.parametrize("replicas", mark_long_except([4, 5, 6, 7], 4))
@@ -61,7 +61,9 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_planted_bug_is_found(name: str) -> None:
     bug = BUGS[name]
 
-    must_be_found(bug.plant, mutants_of_pbft.SEEDS, lambda seed: PbftRun(lying(bug.lie, seed)).verdict(), {bug.check})
+    must_be_found(
+        bug.plant, mutants_of_pbft.SEEDS, lambda seed: PbftRun(lying(bug.lie, seed)).build_result(), {bug.check}
+    )
 
 
 @pytest.mark.long

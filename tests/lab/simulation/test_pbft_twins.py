@@ -30,7 +30,7 @@ def sides(twin: int) -> Iterator[tuple[int, ...]]:
 
 
 def split(replicas: int, twins: Sequence[int], side: Sequence[int]) -> RunResult:
-    return TwinsRun(with_twins(replicas, twins), [Round(side, TICKS)]).verdict()
+    return TwinsRun(with_twins(replicas, twins), [Round(side, TICKS)]).build_result()
 
 
 def changing(replicas: int, twins: Sequence[int], seed: int) -> RunResult:
@@ -41,15 +41,15 @@ def changing(replicas: int, twins: Sequence[int], seed: int) -> RunResult:
         side = [*dice.some(others, 1, len(others) - 1)]
         side += (one + dice.choice((0, TWIN)) for one in twins)
         rounds.append(Round(side, dice.between(2, TICKS)))
-    return TwinsRun(with_twins(replicas, twins, seed), rounds).verdict()
+    return TwinsRun(with_twins(replicas, twins, seed), rounds).build_result()
 
 
-def must_hold(verdict: RunResult) -> None:
-    assert verdict.holds, "\n".join((*verdict.story, *verdict.options.lines()))
+def must_hold(outcome: RunResult) -> None:
+    assert outcome.holds, "\n".join((*outcome.story, *outcome.options.lines()))
 
 
-def checks(verdict: RunResult) -> list[str]:
-    return [one.check for one in verdict.violations]
+def checks(outcome: RunResult) -> list[str]:
+    return [one.check for one in outcome.violations]
 
 
 def test_a_primary_that_runs_twice_breaks_nothing() -> None:
@@ -69,7 +69,7 @@ def test_one_twin_of_four_breaks_nothing_in_any_two_splits_that_part_it(twin: in
     apart = [side for side in sides(twin) if twin in side and twin + TWIN not in side]
     for first, second in product(apart, repeat=2):
         rounds = [Round(first, TICKS // 2), Round(second, TICKS // 2)]
-        must_hold(TwinsRun(with_twins(4, [twin]), rounds).verdict())
+        must_hold(TwinsRun(with_twins(4, [twin]), rounds).build_result())
 
 
 @pytest.mark.long
@@ -78,8 +78,8 @@ def test_f_twins_break_nothing_while_splits_change(replicas: int, seeds: int) ->
     views = 0
     for seed in range(seeds):
         twins = [(seed + nth) % replicas + 1 for nth in range((replicas - 1) // 3)]
-        must_hold(verdict := changing(replicas, twins, seed))
-        views += verdict.counts.get("views", 0)
+        must_hold(outcome := changing(replicas, twins, seed))
+        views += outcome.counts.get("views", 0)
 
     assert views > seeds
 

@@ -25,23 +25,23 @@ WAYS = ("disks made empty", "disks that rot", "lost disks")
 READS = ("reads", "reads without an answer", "acknowledged", "refused", "unknown")
 
 
-def verdicts(first: int, last: int) -> Iterator[RunResult]:
+def outcomes(first: int, last: int) -> Iterator[RunResult]:
     for seed in range(first, last + 1):
         options = drawn(seed, seconds=SECONDS)
         if seed % LOSSES == 0:
             disks, load = replace(options.disks, losses=12), replace(options.load, changes=0)
             options = replace(options, disks=disks, load=load)
-        yield Run(options).verdict()
+        yield Run(options).build_result()
 
 
 def test_the_log_and_its_reads_hold_for_the_first_seeds(record_property: Record) -> None:
-    assert tally("registers", verdicts(1, 8 if LONG else 2), record_property)["acknowledged"]
+    assert tally("registers", outcomes(1, 8 if LONG else 2), record_property)["acknowledged"]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("first", range(1, SEEDS, PART))
 def test_the_log_and_its_reads_hold_whatever_fails(first: int, record_property: Record) -> None:
-    counts = tally("registers", verdicts(first, first + PART - 1), record_property)
+    counts = tally("registers", outcomes(first, first + PART - 1), record_property)
 
     expected = {*FAULTS, *EVENTS, *READS} - {*WAYS}
     assert sorted(what for what in expected if not counts[what]) == []
@@ -51,7 +51,7 @@ def test_the_log_and_its_reads_hold_whatever_fails(first: int, record_property: 
 def test_disks_are_lost_in_either_way() -> None:
     counts: Counter[str] = Counter()
     for seed in (2 * LOSSES, 10 * LOSSES):
-        (one,) = verdicts(seed, seed)
+        (one,) = outcomes(seed, seed)
         assert one.holds
         counts.update(one.counts)
 

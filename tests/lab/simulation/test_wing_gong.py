@@ -192,7 +192,7 @@ def test_what_is_spoilt_fails_exactly_if_no_order_explains_it(calls: tuple[Told,
     spoilt = replace(call, invoked=call.invoked + moved, returned=returned, result=said)
     changed = (*calls[:nth], spoilt, *calls[nth + 1 :])
 
-    verdict = unexplained(REGISTER, changed) == []
-    event("explained" if verdict else "unexplained")
+    outcome = unexplained(REGISTER, changed) == []
+    event("explained" if outcome else "unexplained")
 
-    assert verdict == some_order(changed)
+    assert outcome == some_order(changed)

@@ -10,7 +10,7 @@ from jinja2 import Environment, nodes
 
 from bot.basics.vocabulary import CheckLevel, Language
 from bot.features.oversight.awareness.stage.position import StageCounts
-from bot.features.plans.drafts.research.matcher import ReferenceVerdict
+from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.lab.sandbox.markup import render
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
@@ -49,10 +49,10 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "explanation.kind": ("conflict", "how", "missing"),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
-    "verdict_title.verdict": ("done", "postponed", "question"),
+    "left_out_title.kind": ("done", "postponed", "question"),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),
-    "row.verdict": tuple(ReferenceVerdict),
+    "row.status": tuple(ReferenceStatus),
     "section.limit": (3,),
     "status_name.status": ("blocked",),
     "summary_list.name": ("finished",),

@@ -1,6 +1,6 @@
 """Defines the command ``/ecos repair``, which asks an agent to work on its pull request again.
 
-It is for changes that no failed check and no review verdict asks for, as when the pull request is in the
+It is for changes that no failed check and no review asks for, as when the pull request is in the
 reviewer's own name.
 """
 

@@ -1,4 +1,4 @@
-"""Records which pull requests agents made, and the verdicts of reviewers with triage rights."""
+"""Records which pull requests agents made, and the stances of reviewers with triage rights."""
 
 from collections.abc import Iterator
 
@@ -13,7 +13,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import split_comment_id
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemPollDue, ItemWritten, ReviewDismissed
-from bot.record.snapshots import Actor, ItemSnapshot, Verdict
+from bot.record.snapshots import Actor, ItemSnapshot, ReviewStance
 from bot.state.feature_tables.agents import find_agent_by_bot_login, is_registered_bot
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_issues_closed_by
@@ -117,17 +117,17 @@ def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: S
             others = (request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS)
             return replace(repair, requests=(*others, conflict))
         case ReviewDismissed(_, _, review, reviewer):
-            return _apply_verdict(repair, reviewer, review, Verdict.DISMISSED)
-        case CommentWritten(item=pull, comment=review, verdict=Verdict() as verdict):
+            return _apply_stance(repair, reviewer, review, ReviewStance.DISMISSED)
+        case CommentWritten(item=pull, comment=review, stance=ReviewStance() as stance):
             state = situation.known
             reviewer = review.author
             repo = pull.id.repo
             has_rights = situation.get_permission(reviewer.id, repo).is_at_least(Permission.TRIAGE)
             if not (has_rights or is_registered_bot(reviewer, repo, state)):
                 return repair
-            with_verdict = _apply_verdict(repair, reviewer, review.id, verdict)
-            if with_verdict is repair or verdict is not Verdict.CHANGES_REQUESTED:
-                return with_verdict
+            with_stance = _apply_stance(repair, reviewer, review.id, stance)
+            if with_stance is repair or stance is not ReviewStance.CHANGES_REQUESTED:
+                return with_stance
             written_at = review.created_at
             key = f"review:{review.id}"
             heads = _list_heads_not_answering_review(pull.id, inbound.commit, written_at, state)
@@ -142,7 +142,7 @@ def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: S
                 login=reviewer.login,
                 text=review.body,
             )
-            return replace(with_verdict, requests=(*with_verdict.requests, request))
+            return replace(with_stance, requests=(*with_stance.requests, request))
         case ItemWritten(item=pull, head=str(head)):
             requests = (
                 _add_head_if_pushed_before_review(earlier_request, head, pull.updated_at)
@@ -164,30 +164,30 @@ def _add_head_if_pushed_before_review(request: Request, head: str, pushed_at: In
     return request
 
 
-def _rank_verdict(review: CommentId, verdict: Verdict) -> int:
-    """Return a number that orders the verdicts of one reviewer, since webhooks arrive in any order.
+def _rank_stance(review: CommentId, stance: ReviewStance) -> int:
+    """Return a number that orders the stances of one reviewer, since webhooks arrive in any order.
 
     A later review wins, and a dismissal wins over the review that it dismisses.
     """
-    return 2 * split_comment_id(review)[1] + (verdict is Verdict.DISMISSED)
+    return 2 * split_comment_id(review)[1] + (stance is ReviewStance.DISMISSED)
 
 
-def _apply_verdict(repair: RepairState, reviewer: Actor, review: CommentId, verdict: Verdict) -> RepairState:
-    """Return ``repair`` with the reviewer's new verdict, and without that reviewer's earlier request for changes.
+def _apply_stance(repair: RepairState, reviewer: Actor, review: CommentId, stance: ReviewStance) -> RepairState:
+    """Return ``repair`` with the reviewer's new stance, and without that reviewer's earlier request for changes.
 
-    If the same or a newer verdict is already known, ``repair`` itself is returned.
+    If the same or a newer stance is already known, ``repair`` itself is returned.
     """
-    ranks = dict(repair.verdicts)
-    rank = _rank_verdict(review, verdict)
+    ranks = dict(repair.stances)
+    rank = _rank_stance(review, stance)
     if ranks.get(reviewer.id, 0) >= rank:
         return repair
     approvers = {*repair.approvers} - {reviewer.id}
-    if verdict is Verdict.APPROVED and not reviewer.bot:
+    if stance is ReviewStance.APPROVED and not reviewer.bot:
         approvers.add(reviewer.id)
     return replace(
         repair,
         approvers=tuple(sorted(approvers)),
-        verdicts=tuple(sorted((ranks | {reviewer.id: rank}).items())),
+        stances=tuple(sorted((ranks | {reviewer.id: rank}).items())),
         requests=tuple(request for request in repair.requests if request.reviewer != reviewer.id),
     )
 
@@ -219,10 +219,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
-    """Yield the person who gave a verdict on a pull request that may be an agent's, to have their permission
+    """Yield the person who took a stance on a pull request that may be an agent's, to have their permission
     fetched.
     """
-    if isinstance(inbound, CommentWritten) and inbound.verdict:
+    if isinstance(inbound, CommentWritten) and inbound.stance:
         reviewer = inbound.comment.author
         pull = state.items.get(inbound.item.id)
         may_be_own = _may_be_from_own_branch(inbound.item, state) or (pull and _may_be_from_own_branch(pull, state))

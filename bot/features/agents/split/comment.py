@@ -179,7 +179,7 @@ def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
 
 
 def extract_closing_sections(text: str) -> str:
-    """Return the sections after a proposal's last code block and last checkbox: the verdicts, and what is left out."""
+    """Return the sections after a proposal's last code block and last checkbox: what is left out, by kind."""
     lines: list[str] = []
     for piece in _split_lines_and_code_blocks(text):
         if isinstance(piece, list) or _CHECKLIST_LINE.match(piece):

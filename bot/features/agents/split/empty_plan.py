@@ -6,7 +6,7 @@ A planner works on an issue, so the issue must exist before the planner can tell
 from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.crews.proposal import Verdict
+from bot.crews.proposal import LeftOutKind
 from bot.features.agents.split.facts import SPLITS
 from bot.features.agents.split.texts import EmptyPlanClosed
 from bot.features.agents.split.verified import VerifiedProposal
@@ -44,7 +44,7 @@ def should_close_plan(report: CrewReported, verified: VerifiedProposal | None, a
     """
     is_empty = report.fault is CrewFault.EMPTY
     if verified is not None and report.engine is DraftAuthorKind.CREW:
-        proofs = [entry.verdict is Verdict.DONE and entry.files for entry in verified.left_out]
+        proofs = [entry.verdict is LeftOutKind.DONE and entry.files for entry in verified.left_out]
         is_empty = bool(proofs) and all(proofs) and not (verified.issues or verified.problems)
     return is_empty and _is_unused_copy(report.item, audience)
 

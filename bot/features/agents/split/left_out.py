@@ -1,10 +1,10 @@
-"""Renders the end of a split's proposal: the model's verdicts, and all else that gets no issue. Pure."""
+"""Renders the end of a split's proposal: what the model leaves out, and all else that gets no issue. Pure."""
 
 import re
 from collections.abc import Iterator, Sequence
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, Passage, Verdict
+from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, LeftOutKind, Passage
 from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.split.texts import TEXTS, render_split_problem
 from bot.features.plans.drafts.proposal_check import find_text_flaw
@@ -17,7 +17,7 @@ MAX_SECTION_CHARS = 4_000
 """The maximum length of the rows under one heading, in code points. Further rows are only counted."""
 MAX_FIRST_WORDS_CHARS = 60
 MAX_LISTED_RANGES = 400
-_VERDICT_ORDER = (Verdict.QUESTION, Verdict.DONE, Verdict.POSTPONED, Verdict.OTHER)
+_KIND_ORDER = (LeftOutKind.QUESTION, LeftOutKind.DONE, LeftOutKind.POSTPONED, LeftOutKind.OTHER)
 
 
 def render_left_out_sections(
@@ -27,30 +27,30 @@ def render_left_out_sections(
     audience: Audience,
     uncovered: Sequence[tuple[Passage, str]],
 ) -> Iterator[str]:
-    """Yield a heading and a list for each verdict that has entries.
+    """Yield a heading and a list for each kind that has entries.
 
     The last list also has the dropped issues, and the ``uncovered`` passages with their first words.
     """
     texts = TEXTS[audience.language]
     lines: dict[str, str] = {line.id: line.words for line in brief.theory}
-    rows: dict[Verdict, list[str]] = {verdict: [] for verdict in _VERDICT_ORDER}
+    rows: dict[LeftOutKind, list[str]] = {kind: [] for kind in _KIND_ORDER}
     for issue_problem in problems:
         if issue_problem.flaw is not ProposalFlaw.UNCOVERED:
             reason = render_split_problem(issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience)
-            rows[Verdict.OTHER].append(f"- {texts.dropped(why=reason)}")
+            rows[LeftOutKind.OTHER].append(f"- {texts.dropped(why=reason)}")
     for entry in entries:
-        is_unproven = entry.verdict is Verdict.DONE and not entry.files
+        is_unproven = entry.verdict is LeftOutKind.DONE and not entry.files
         row = _render_left_out_row(entry, lines.get(entry.line, entry.line), audience)
-        rows[Verdict.OTHER if is_unproven else entry.verdict].append(f"- {row}")
-    for verdict, all_rows in rows.items():
-        is_last = verdict is Verdict.OTHER
+        rows[LeftOutKind.OTHER if is_unproven else entry.verdict].append(f"- {row}")
+    for kind, all_rows in rows.items():
+        is_last = kind is LeftOutKind.OTHER
         shown_rows = take_rows_that_fit(all_rows, MAX_SECTION_CHARS)
         if omitted_count := len(all_rows) - len(shown_rows):
             shown_rows.append(f"- {texts.more(count=omitted_count)}")
         if is_last:
             shown_rows += _render_passage_rows(uncovered, audience)
         if shown_rows:
-            yield f"### {texts.left_out() if is_last else texts.verdict_title(verdict=verdict.value)}"
+            yield f"### {texts.left_out() if is_last else texts.left_out_title(kind=kind.value)}"
             yield "\n".join(shown_rows)
 
 
@@ -79,10 +79,10 @@ def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Mark
     texts = TEXTS[audience.language]
     if not entry.why:
         return texts.line_left_out(words=render_as_code(words))
-    return texts.verdict_row(
+    return texts.left_out_entry(
         words=render_as_code(words) if words else "",
         why=render_as_code(entry.why),
-        verdict=entry.verdict.value,
+        kind=entry.verdict.value,
         files=Markdown(", ").join(map(render_as_code, entry.files)),
     )
 

@@ -10,7 +10,7 @@ from itertools import count
 
 from bot.basics.vocabulary import FactId
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue, Verdict
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, Proposal, ProposedIssue
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.texts import TEXTS
@@ -59,7 +59,7 @@ class _StepAdder:
         left_out = tuple(
             entry
             for entry in self._proposal.left_out
-            if entry.verdict is not Verdict.PERSON and self._find_line(entry) not in step_lines
+            if entry.verdict is not LeftOutKind.PERSON and self._find_line(entry) not in step_lines
         )
         issues = (*self._issues, *self._proposal.issues[MAX_PROPOSED_ISSUES:])
         return replace(self._proposal, issues=issues, left_out=left_out)
@@ -92,17 +92,17 @@ class _StepAdder:
         return None
 
     def _list_left_out_steps(self) -> list[LeftOut]:
-        """List the manual steps that have no issue yet: by the planner's verdict, or by the plan's mark."""
+        """List the manual steps that have no issue yet: by the planner's word, or by the plan's mark."""
         entries = {self._find_line(entry) or entry.line or entry.why: entry for entry in self._proposal.left_out}
-        steps = {name: entry for name, entry in entries.items() if entry.verdict is Verdict.PERSON}
+        steps = {name: entry for name, entry in entries.items() if entry.verdict is LeftOutKind.PERSON}
         lines_read = {line.id for line in self._brief.theory[: self._proposal.lines_read]}
         for line in self._marked_lines:
             entry = entries.get(line)
-            # To a planner a manual step may be "no work". After a wish, that verdict may be the person's own.
-            is_overlooked = entry is None or (entry.verdict is Verdict.OTHER and self._brief.wish is None)
+            # To a planner a manual step may be "no work". After a wish, that choice may be the person's own.
+            is_overlooked = entry is None or (entry.verdict is LeftOutKind.OTHER and self._brief.wish is None)
             is_held_back = self._plan_lines.is_held_back(self._start_by_line[line])
             if is_overlooked and line in lines_read and not is_held_back:
-                steps[line] = LeftOut(line, "", Verdict.PERSON)
+                steps[line] = LeftOut(line, "", LeftOutKind.PERSON)
         covered = {line for issue in self._issues if issue.is_manual for line in issue.lines}
         return [entry for name, entry in steps.items() if name not in covered]
 

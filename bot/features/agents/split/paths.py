@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from bot.basics.frozen import dataclass
-from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
+from bot.crews.proposal import LeftOut, LeftOutKind, Proposal, ProposedIssue
 from bot.crews.split.step_order import Remark
 from bot.github.files.tree import FileTree
 from bot.text.lazy_pattern import compile_lazily
@@ -109,10 +109,10 @@ class _PathChecker:
         return replace(issue, body=_CODE_OR_PATH.sub(correct_mark, issue.body))
 
     def keep_existing_files(self, entry: LeftOut) -> LeftOut:
-        """Return ``entry`` with only those files that exist as evidence that it is done. Other verdicts keep
+        """Return ``entry`` with only those files that exist as evidence that it is done. Other kinds keep
         no files.
         """
-        if entry.verdict is not Verdict.DONE:
+        if entry.verdict is not LeftOutKind.DONE:
             return replace(entry, files=())
         names = entry.files[:MAX_EVIDENCE_FILES]
         files = [

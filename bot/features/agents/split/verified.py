@@ -42,7 +42,7 @@ class VerifiedProposal:
     issues: tuple[CheckedIssue, ...]
     """The issues that may be filed, each after those that it needs."""
     left_out: tuple[LeftOut, ...]
-    """Every open line that none of the issues covers, and then the model's verdicts on other parts of the plan."""
+    """Every open line that none of the issues covers, and then the other parts that the model leaves out."""
     problems: tuple[ProposalProblem, ...]
     dependencies: tuple[ProposedDependency, ...] = ()
     """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""

@@ -19,9 +19,9 @@ from bot.crews.proposal import (
     MAX_PROPOSED_TITLE_LENGTH,
     MAX_QUOTE_LENGTH,
     LeftOut,
+    LeftOutKind,
     Proposal,
     ProposedIssue,
-    Verdict,
 )
 from bot.features.agents.split.duplicates import find_duplicates
 from bot.features.agents.split.entry_order import select_awaited_repos
@@ -228,7 +228,7 @@ class _ProposalVerifier:
         return CheckedIssue(cleaned, repos[0], after, items, further_repos=tuple(repos[1:]))
 
     def list_left_out(self, entries: Sequence[LeftOut], covered: Container[str]) -> tuple[LeftOut, ...]:
-        """Return the open lines that are not ``covered``, and then the model's verdicts on other parts of the plan.
+        """Return the open lines that are not ``covered``, and then the other parts that the model leaves out.
 
         Words that the plan lacks are not shown as the plan's.
         """
@@ -240,7 +240,7 @@ class _ProposalVerifier:
             reason = self.sanitize_reason(entry.why)
             if not reason and line not in lines and self._is_quote_from_plan(line):
                 left_out.setdefault(line, LeftOut(sanitize_quotation(line), ""))
-            if not reason or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
+            if not reason or (line in covered and entry.verdict in (LeftOutKind.DONE, LeftOutKind.OTHER)):
                 continue
             if line in lines:
                 left_out[line] = replace(entry, line=line, why=reason)

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import FactId
 from bot.crews import step_order, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
-from bot.crews.proposal import Proposal, ProposedDependency, ProposedIssue, SplitInstructions, Verdict
+from bot.crews.proposal import LeftOutKind, Proposal, ProposedDependency, ProposedIssue, SplitInstructions
 from bot.crews.split.step_order import find_last_proposal
 from bot.features.agents.split import comment
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
@@ -73,7 +73,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     rows = (row.items for row in comment.parse_dependencies(text) if row.is_well_formed)
     dependencies = tuple(ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows)
     # What the planner left to a person is among the issues by now.
-    left_out = tuple(entry for entry in answer.left_out if entry.verdict is not Verdict.PERSON)
+    left_out = tuple(entry for entry in answer.left_out if entry.verdict is not LeftOutKind.PERSON)
     proposal = Proposal(issues, left_out, dependencies=dependencies)
     return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
 

@@ -110,7 +110,7 @@ class FeedbackCache:
         now = caller.ports.now()
         version = (
             *(state.items[pull].updated_at, state.head_commits.get(pull)),
-            *(CI_RUNS.of(state).get(pull), get_repair_state(pull, state).verdicts),
+            *(CI_RUNS.of(state).get(pull), get_repair_state(pull, state).stances),
         )
         match self._entries.get(pull):
             case (fetched_at, cached_version, feedback) if (
@@ -281,8 +281,8 @@ def _get_submission_time(text: Review | Comment) -> Instant:
 
 
 def _is_feedback(caller: Caller, pull: IssueId, text: Review | Comment, reader: ThreadReader | None) -> bool:
-    has_verdict = isinstance(text, Review) and text.verdict is not None
-    return has_verdict or is_worth_reading(text, pull, caller.state, reader)
+    has_stance = isinstance(text, Review) and text.stance is not None
+    return has_stance or is_worth_reading(text, pull, caller.state, reader)
 
 
 async def _build_review_row(
@@ -290,7 +290,7 @@ async def _build_review_row(
 ) -> ReviewRow | None:
     """Return the row for one review or comment, or None if the caller may not read it."""
     author = to_actor(text.user, GHOST)
-    verdict = text.verdict if isinstance(text, Review) else None
+    stance = text.stance if isinstance(text, Review) else None
     passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
@@ -303,8 +303,8 @@ async def _build_review_row(
         at=written_at,
         text=passage.get_readable_text(),
     )
-    if verdict:
-        row["verdict"] = verdict.value
+    if stance:
+        row["verdict"] = stance.value
     if isinstance(text, LineComment) and with_path:
         add_comment_location(row, text)
     return row

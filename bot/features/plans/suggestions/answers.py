@@ -21,7 +21,7 @@ from bot.state.visibility import may_link_items
 
 
 @dataclass(frozen=True, slots=True)
-class SuggestionVerdict:
+class SuggestionAnswer:
     """A person's decision to accept or reject a suggested link between two items."""
 
     item: IssueId
@@ -55,21 +55,21 @@ class SuggestionJudged(Fact):
     provenance: Provenance
 
 
-def _update_transferred_item(verdict: SuggestionVerdict, old_id: IssueId, new_id: IssueId) -> SuggestionVerdict:
-    """Return ``verdict`` with the ID of a transferred item replaced by its new ID."""
-    if verdict.item == old_id:
-        return replace(verdict, item=new_id)
-    return replace(verdict, other=new_id) if verdict.other == old_id else verdict
+def _update_transferred_item(answer: SuggestionAnswer, old_id: IssueId, new_id: IssueId) -> SuggestionAnswer:
+    """Return ``answer`` with the ID of a transferred item replaced by its new ID."""
+    if answer.item == old_id:
+        return replace(answer, item=new_id)
+    return replace(answer, other=new_id) if answer.other == old_id else answer
 
 
-VERDICTS = FeatureTable(
-    "verdicts", str, SuggestionVerdict, lambda _, verdict: verdict.item, moved=_update_transferred_item
+SUGGESTION_ANSWERS = FeatureTable(
+    "verdicts", str, SuggestionAnswer, lambda _, answer: answer.item, moved=_update_transferred_item
 )
-"""The latest verdict on each pair of items. A verdict keeps its key when one of its items is transferred."""
+"""The latest answer about each pair of items. An answer keeps its key when one of its items is transferred."""
 
 
 def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision:
-    """Record a person's verdict on a suggestion, and declare the link if they accepted it.
+    """Record a person's answer about a suggestion, and declare the link if they accepted it.
 
     The answer is refused if the two items may not be linked, or if the person lacks triage permission.
     """
@@ -84,9 +84,9 @@ def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision
     if not provenance.right.is_at_least(Permission.TRIAGE):
         refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
         return Decision((TerminalCommandAnswered((refusal,)),))
-    verdict_fact = SuggestionJudged(link, inbound.accepted, provenance)
+    answer_fact = SuggestionJudged(link, inbound.accepted, provenance)
     link_facts = (LinkAddedByCommand(link, None, provenance, situation.now),) if inbound.accepted else ()
-    return Decision((verdict_fact, *link_facts, TerminalCommandAnswered(())))
+    return Decision((answer_fact, *link_facts, TerminalCommandAnswered(())))
 
 
 def _list_item_keys(link: Link) -> list[str]:
@@ -94,13 +94,13 @@ def _list_item_keys(link: Link) -> list[str]:
     return sorted(map(make_item_key, (link.source, link.target)))
 
 
-def _store_verdict(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
-    verdict = SuggestionVerdict(fact.link.source, fact.link.target, fact.accepted, now)
-    VERDICTS.put(branch, " ".join(_list_item_keys(fact.link)), verdict, index)
+def _store_answer(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
+    answer = SuggestionAnswer(fact.link.source, fact.link.target, fact.accepted, now)
+    SUGGESTION_ANSWERS.put(branch, " ".join(_list_item_keys(fact.link)), answer, index)
 
 
-def _describe_verdict(verdict: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
-    return f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.format_link(verdict.link)}"
+def _describe_answer(answer: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
+    return f"{'accepted' if answer.accepted else 'rejected'} the suggestion {log.format_link(answer.link)}"
 
 
 DECISION_NEEDS = DecisionNeeds(
@@ -108,12 +108,12 @@ DECISION_NEEDS = DecisionNeeds(
     people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
 )
 """Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
-FOLDS = (FactFold(SuggestionJudged, _store_verdict),)
+FOLDS = (FactFold(SuggestionJudged, _store_answer),)
 LOG_DESCRIPTIONS = (
     LogDescription(
-        SuggestionAnswered, lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_verdict(answer, log)}"
+        SuggestionAnswered, lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_answer(answer, log)}"
     ),
     LogDescription(
-        SuggestionJudged, lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_verdict(fact, log)}"
+        SuggestionJudged, lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_answer(fact, log)}"
     ),
 )

@@ -4,7 +4,7 @@ from bot.features.plans.suggestions.answers import (
     DECISION_NEEDS,
     FOLDS,
     LOG_DESCRIPTIONS,
-    VERDICTS,
+    SUGGESTION_ANSWERS,
     decide_suggestion_answer,
 )
 from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
@@ -15,7 +15,7 @@ SUGGESTIONS = Feature(
     command_handlers=(COMMAND_HANDLER,),
     message_renderers=(MESSAGE_RENDERER,),
     folds=FOLDS,
-    tables=(VERDICTS,),
+    tables=(SUGGESTION_ANSWERS,),
     log_descriptions=LOG_DESCRIPTIONS,
     rules=(decide_suggestion_answer,),
     decision_inputs=(DECISION_NEEDS,),

@@ -9,7 +9,7 @@ from itertools import chain, islice
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import HOUR, IssueId, ItemKind
-from bot.features.plans.suggestions.answers import VERDICTS
+from bot.features.plans.suggestions.answers import SUGGESTION_ANSWERS
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import extract_item_terms, get_creation_sort_key, list_item_terms
 from bot.record.snapshots import ItemSnapshot
@@ -59,7 +59,7 @@ class SuggestionSearch:
         state = audience.state
         masters = filter(audience.can_see_item, audience.work.masters)
         self._open_masters = {*filter(audience.is_open, masters)}
-        self._rejected_pairs = {verdict.pair for verdict in VERDICTS.of(state).values() if not verdict.accepted}
+        self._rejected_pairs = {answer.pair for answer in SUGGESTION_ANSWERS.of(state).values() if not answer.accepted}
         lines = (line for plan in sorted(self._open_masters) for line in self._extract_line_terms(state.items[plan]))
         self._index = TfidfIndex(chain(list_item_terms(audience), lines))
 

@@ -1,4 +1,4 @@
-"""Defines the pull request that the guards of a merge judge, and the verdicts that they can give."""
+"""Defines the pull request that the guards of a merge judge, and the next steps that they can name."""
 
 from collections.abc import Iterable
 
@@ -10,7 +10,7 @@ from bot.state.feature_tables.merges import MergeNote, MergeRequest, MergeStage,
 
 @dataclass(frozen=True, slots=True)
 class Hold:
-    """The verdict that a pull request is not merged now. It waits in the stage ``WAITING``, and stops in any other."""
+    """The answer that a pull request is not merged now. It waits in the stage ``WAITING``, and stops in any other."""
 
     stage: MergeStage
     note: MergeNote | None = None
@@ -26,7 +26,7 @@ WAIT = Hold(MergeStage.WAITING)
 
 @dataclass(frozen=True, slots=True)
 class Merged:
-    """The verdict that the pull request is merged already, which left ``commit`` on its base."""
+    """The answer that the pull request is merged already, which left ``commit`` on its base."""
 
     commit: str
 
@@ -56,7 +56,7 @@ class UpdateBranch:
     """The step that has GitHub merge the base into a branch that must be up to date."""
 
 
-Verdict = Hold | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
+NextStep = Hold | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
 
 
 @dataclass(frozen=True, slots=True)

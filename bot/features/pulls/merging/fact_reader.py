@@ -4,7 +4,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.base_merge import merges_only_base
 from bot.features.pulls.merging.base_queue import judge_queue
-from bot.features.pulls.merging.candidate import AnnouncedCommit, Hold, MergeCandidate, UpdateBranch, Verdict
+from bot.features.pulls.merging.candidate import AnnouncedCommit, Hold, MergeCandidate, NextStep, UpdateBranch
 from bot.features.pulls.merging.check_reports import fetch_pull_checks
 from bot.features.pulls.merging.dependencies import evaluate_gate_after, list_items_finished_by, list_merge_obstacles
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues
@@ -40,7 +40,7 @@ class FactReader:
         self._reads = reads
         self._with_history = with_history
 
-    async def fetch_verdict(self, pull: IssueId) -> Verdict:
+    async def fetch_next_step(self, pull: IssueId) -> NextStep:
         """Read no more than is needed to say what is next for ``pull``, and return that."""
         while isinstance(step := find_next_step(pull, self._merge), Unread):
             await self.read(step.pull, step.reading)

@@ -9,7 +9,7 @@ from itertools import takewhile
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinStage
-from bot.features.pulls.merging.candidate import WAIT, Hold, MarkReady, Merged, ReadyToMerge, UpdateBranch, Verdict
+from bot.features.pulls.merging.candidate import WAIT, Hold, MarkReady, Merged, NextStep, ReadyToMerge, UpdateBranch
 from bot.features.pulls.merging.check_guard import (
     CHECKS_GRACE_PERIOD,
     find_check_hold,
@@ -32,12 +32,12 @@ class Unread:
     reading: Reading
 
 
-_Findings = Iterator[Verdict | Unread | None]
+_Findings = Iterator[NextStep | Unread | None]
 """``None`` comes from a guard that has no objection."""
 
 
-def find_next_step(pull: IssueId, merge: MergeFacts) -> Verdict | Unread:
-    """Return what is next for ``pull``. A verdict rests only on facts that were read."""
+def find_next_step(pull: IssueId, merge: MergeFacts) -> NextStep | Unread:
+    """Return what is next for ``pull``. A judgement rests only on facts that were read."""
     return _take_first(_iter_findings(merge.pulls[pull], merge, minds_related=True))
 
 
@@ -255,7 +255,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
 def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     """Hold a pull request until its dependents are clear, and so is all else of the request that they need.
 
-    One that has failed only causes a wait here. Its own verdict stops it, which then stops this one.
+    One that has failed only causes a wait here. Its own judgement stops it, which then stops this one.
     """
     for pull in list_related_pulls(facts.pinned.pull, merge):
         other = merge.pulls[pull]
@@ -291,7 +291,7 @@ def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 
 
-def _take_first(findings: _Findings) -> Verdict | Unread:
+def _take_first(findings: _Findings) -> NextStep | Unread:
     return next(finding for finding in findings if finding)
 
 
@@ -299,7 +299,7 @@ def _require(facts: PullFacts, reading: Reading) -> Unread | None:
     return None if reading in facts.read else Unread(facts.pinned.pull, reading)
 
 
-def _is_turn(finding: Verdict | Unread | None) -> bool:
+def _is_turn(finding: NextStep | Unread | None) -> bool:
     return isinstance(finding, Hold) and finding.note is not None and finding.note.cause is MergeCause.TURN
 
 

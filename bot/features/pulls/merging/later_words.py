@@ -9,8 +9,8 @@ from bot.features.pulls.merging.candidate import Hold, MergeCandidate
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.changes import ChangedComment, ListEndpoint, Review
-from bot.github.objects import GitHubAccount, parse_review_verdict, to_actor, to_instant
-from bot.record.snapshots import Verdict
+from bot.github.objects import GitHubAccount, parse_review_stance, to_actor, to_instant
+from bot.record.snapshots import ReviewStance
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
 from bot.state.feature_tables.repairs import RepairReason, get_repair_state
@@ -57,13 +57,13 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
         for review in await remote.fetch_list(endpoint) or ()
         if review.submitted_at and to_instant(review.submitted_at) >= candidate.request.informed_second
     ]
-    last_verdicts = {
-        to_actor(review.user): verdict
+    last_stances = {
+        to_actor(review.user): stance
         for review in sorted(reviews, key=lambda review: review.id)
-        if (verdict := parse_review_verdict(review.state))
+        if (stance := parse_review_stance(review.state))
     }
-    for reviewer, verdict in last_verdicts.items():
-        if verdict is Verdict.CHANGES_REQUESTED and await remote.may_triage(reviewer):
+    for reviewer, stance in last_stances.items():
+        if stance is ReviewStance.CHANGES_REQUESTED and await remote.may_triage(reviewer):
             return Hold(MergeStage.CHANGES_REQUESTED)
     texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
     for text in (*texts, *await _fetch_later_comments(candidate, remote)):

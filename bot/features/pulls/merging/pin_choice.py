@@ -16,16 +16,16 @@ from bot.work.graph import find_reachable
 def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool = False) -> tuple[PinnedPull, ...]:
     """Return ``pulls``, each with its last trial, and with whether it waits for the pins that need a person."""
     tried = {pinned.pull: replace(pinned, trial=find_last_trial(pinned.pull, pinned.head, state)) for pinned in pulls}
-    verdicts = {pull: do_old_pins_pass(pinned, state) for pull, pinned in tried.items()}
+    old_pins_pass = {pull: do_old_pins_pass(pinned, state) for pull, pinned in tried.items()}
     waiting = {
         pull
         for pull, pinned in tried.items()
-        if pinned.pins and (wait_for_pins or verdicts[pull] is False or any(pin.release for pin in pinned.pins))
+        if pinned.pins and (wait_for_pins or old_pins_pass[pull] is False or any(pin.release for pin in pinned.pins))
     }
 
     def list_tried_together(pull: IssueId) -> list[IssueId]:
         related = (other for other in tried if other in tried[pull].dependents or pull in tried[other].dependents)
-        return [other for other in related if verdicts[other] is not None]
+        return [other for other in related if old_pins_pass[other] is not None]
 
     # A trial moves all pins, or keeps all that need a person. No mixture of the two was tested.
     waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}

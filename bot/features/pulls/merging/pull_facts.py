@@ -111,7 +111,7 @@ class MergeFacts:
     now: Instant
     is_on: bool = True
     was_just_judged: bool = False
-    """Whether a recent verdict is repeated before its write. Related pull requests, which may be many, get one read."""
+    """Whether a recent judgement is repeated before its write. Related pull requests, maybe many, get one read."""
 
     @cached_property
     def stages(self) -> dict[IssueId, MergeStage]:

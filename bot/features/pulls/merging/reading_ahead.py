@@ -41,7 +41,7 @@ async def read_ahead_for_listing(
     await reads.read_ahead(readers)
 
 
-async def read_ahead_for_verdicts(
+async def read_ahead_for_judging(
     candidates: Iterable[MergeCandidate], reads: ReadRound, further: Sequence[Reader] = ()
 ) -> None:
     """Fetch what is needed to judge ``candidates`` up to their merge, and run the ``further`` readers meanwhile."""

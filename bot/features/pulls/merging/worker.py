@@ -9,9 +9,9 @@ from bot.features.pulls.merging.candidate import (
     MarkReady,
     MergeCandidate,
     Merged,
+    NextStep,
     ReadyToMerge,
     UpdateBranch,
-    Verdict,
 )
 from bot.features.pulls.merging.check_guard import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK
 from bot.features.pulls.merging.fact_reader import FactReader
@@ -24,7 +24,7 @@ from bot.features.pulls.merging.outages import (
     is_landing_overdue,
     select_called_repos,
 )
-from bot.features.pulls.merging.reading_ahead import read_ahead_for_verdicts
+from bot.features.pulls.merging.reading_ahead import read_ahead_for_judging
 from bot.features.pulls.merging.stored_facts import collect_stored_facts
 from bot.features.pulls.merging.write import is_merge_under_way, list_pending_merges
 from bot.github.read_round import ReadRound
@@ -127,7 +127,7 @@ async def _advance_request(item: IssueId, failures: FailureTracker, context: Wor
 
 
 def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
-    """Return whether ecos is merging in a repository of ``request``, which would outdate any verdict about it."""
+    """Return whether ecos is merging in a repository of ``request``, which would outdate any judgement about it."""
     repos = {pinned.pull.repo for pinned in request.pulls}
     return any(action.item.repo in repos and not action.is_draft for action in list_pending_merges(state))
 
@@ -161,7 +161,7 @@ async def _judge_waiting_pulls(
     candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
     candidates.sort(key=lambda candidate: failures.is_failing(candidate.pinned.pull))
     reads = ReadRound(context.send, context.scheduler.run_concurrently)
-    await read_ahead_for_verdicts(_select_next_to_merge(candidates), reads)
+    await read_ahead_for_judging(_select_next_to_merge(candidates), reads)
     merge = collect_stored_facts(request, audience, context.now)
     reader = FactReader(merge, audience, reads)
     # Drafts come first, since their checks may start only when they are ready.
@@ -170,27 +170,27 @@ async def _judge_waiting_pulls(
     ):
         pinned = candidate.pinned
         culprit = find_culprit(pinned.pull, merge, unread)
-        verdict = None
+        next_step = None
         try:
-            verdict = None if culprit else await reader.fetch_verdict(pinned.pull)
+            next_step = None if culprit else await reader.fetch_next_step(pinned.pull)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
             failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
             culprit = find_culprit(pinned.pull, merge, failing)
         if culprit:
-            verdict = await failures.judge_failure(candidate, culprit, reads)
+            next_step = await failures.judge_failure(candidate, culprit, reads)
         else:
             failures.forget(pinned.pull)
-        if verdict is None:
+        if next_step is None:
             continue
-        if is_inherited and not isinstance(verdict, Merged):
-            verdict = Hold(MergeStage.MOVED)
-        if not (isinstance(verdict, Hold) and verdict.is_wait):
+        if is_inherited and not isinstance(next_step, Merged):
+            next_step = Hold(MergeStage.MOVED)
+        if not (isinstance(next_step, Hold) and next_step.is_wait):
             step = MergeStepDue(item, request.at, pinned.pull, MergeStage.WAITING)
-            await _log_step(_add_verdict(step, verdict, context.now), context)
+            await _log_step(_add_next_step(step, next_step, context.now), context)
             return
-        if verdict.note != pinned.note:
-            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, verdict.note), context)
+        if next_step.note != pinned.note:
+            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, next_step.note), context)
 
 
 def _build_rate_limit_note(item: IssueId, request: MergeRequest, context: WorkerContext) -> MergeNote | None:
@@ -236,8 +236,8 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
     return unheld[:1] + [other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents]
 
 
-def _add_verdict(step: MergeStepDue, verdict: Verdict, now: Instant) -> MergeStepDue:
-    match verdict:
+def _add_next_step(step: MergeStepDue, next_step: NextStep, now: Instant) -> MergeStepDue:
+    match next_step:
         case Hold(stage, note):
             return replace(step, stage=stage, note=note)
         case Merged(commit):

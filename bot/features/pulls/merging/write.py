@@ -18,15 +18,15 @@ from bot.features.pulls.merging.candidate import (
     MarkReady,
     MergeCandidate,
     Merged,
+    NextStep,
     ReadyToMerge,
     UpdateBranch,
-    Verdict,
 )
 from bot.features.pulls.merging.fact_reader import FactReader
 from bot.features.pulls.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.pulls.merging.landing_facts import store_landing
 from bot.features.pulls.merging.outages import find_culprit, judge_lasting_failure, select_called_repos
-from bot.features.pulls.merging.reading_ahead import read_ahead_for_verdicts
+from bot.features.pulls.merging.reading_ahead import read_ahead_for_judging
 from bot.features.pulls.merging.remote_repository import RemoteRepository
 from bot.features.pulls.merging.sending import (
     NOTHING_SENT,
@@ -56,7 +56,7 @@ from bot.state.pending import PendingAction
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
 MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
-"""The longest pause between a verdict and the reads of its write, or between two of those. After a sleep or a
+"""The longest pause between a judgement and the reads of its write, or between two of those. After a sleep or a
 restore, the watcher decides anew.
 """
 MAX_PAUSE_AFTER_LAST_LOOK = Duration(10_000)
@@ -122,26 +122,26 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     reads = ReadRound(send_and_record_time, task.run_concurrently)
     remote = RemoteRepository(reads, task.installation, task.repo)
     if not (action.is_draft or action.is_behind):
-        await read_ahead_for_verdicts([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
+        await read_ahead_for_judging([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
     try:
         send_step = await _prepare_step(action, candidate, remote)
-        verdict = await _judge_again(candidate, reads)
+        next_step = await _judge_again(candidate, reads)
     except Outage as outage:
         if reads.list_failed_calls() and (stop := await _stop_if_failing_alone(task, candidate, reads)):
             return stop
         retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
-    if isinstance(verdict, Merged):
-        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=verdict.commit))
-    if isinstance(verdict, Hold) and not verdict.is_wait:
-        return finish_with(MergeOutcome(verdict.stage, verdict.note))
-    if isinstance(verdict, AnnouncedCommit):  # The watcher takes that step first.
+    if isinstance(next_step, Merged):
+        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=next_step.commit))
+    if isinstance(next_step, Hold) and not next_step.is_wait:
+        return finish_with(MergeOutcome(next_step.stage, next_step.note))
+    if isinstance(next_step, AnnouncedCommit):  # The watcher takes that step first.
         return NOTHING_SENT
-    if action.is_draft and verdict != MarkReady():
+    if action.is_draft and next_step != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
     expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
-    if send_step is None or not (action.is_draft or verdict == expected):
+    if send_step is None or not (action.is_draft or next_step == expected):
         return NOTHING_SENT
     if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
         stop = await _stop_if_failing_alone(task, candidate, reads) if task.tries.uncertain else None
@@ -165,14 +165,14 @@ async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, rea
     return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
 
 
-async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> Verdict:
-    """Repeat the watcher's verdict with new facts. Raises Outage."""
+async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> NextStep:
+    """Repeat the watcher's judgement with new facts. Raises Outage."""
     pull = candidate.pinned.pull
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
     merge = dataclasses.replace(merge, was_just_judged=True)
     if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
         merge.pulls[pull] = collect_pull_facts(candidate)
-    return await FactReader(merge, candidate.audience, reads).fetch_verdict(pull)
+    return await FactReader(merge, candidate.audience, reads).fetch_next_step(pull)
 
 
 def _has_pause(times: list[Instant], longer_than: Duration) -> bool:

@@ -16,7 +16,7 @@ from bot.orchestrator.sync.import_differences import is_item_at_ref
 from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.comment import CommentKind
 from bot.record.link import Origin
-from bot.record.snapshots import Verdict
+from bot.record.snapshots import ReviewStance
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.repairs import get_repair_state
@@ -172,12 +172,12 @@ async def _fetch_changed_reviews(
     changed_reviews = []
     dismissed = thread.dismissed
     for listed in reviews:
-        if listed.read.submitted_at is None or not (listed.read.body or listed.read.verdict):
+        if listed.read.submitted_at is None or not (listed.read.body or listed.read.stance):
             continue
         review = PolledComment.from_review(listed, to_instant(listed.read.submitted_at))
         statement = repo_import.state.statements.get(Origin(pull, review.id))
         stored_text = repo_import.context.words(statement.text) if statement and statement.text else None
-        if listed.read.verdict is Verdict.DISMISSED and _is_recorded_change_request(repo_import, pull, review):
+        if listed.read.stance is ReviewStance.DISMISSED and _is_recorded_change_request(repo_import, pull, review):
             dismissed.append(review)
         if review.created_at >= since or stored_text not in (None, listed.read.body):
             changed_reviews.append(review)

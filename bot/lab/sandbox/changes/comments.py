@@ -10,7 +10,7 @@ from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.issues import check_body
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.model.records import VERDICTS, Comment, Issue, Stamp
+from bot.lab.sandbox.model.records import REVIEW_STANCES, Comment, Issue, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.anchors import build_anchor
@@ -70,7 +70,7 @@ def create_review(store: Store, by: By, item: Issue, now: Instant, act: Review) 
 
 
 def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: Review) -> Change:
-    """GitHub creates a review for a comment on a line. Here, that review is empty, and has no verdict."""
+    """GitHub creates a review for a comment on a line. Here, that review is empty, and has no stance."""
     store, review = _reviewed(store, by, item, now, replace(act, verdict="commented"))
     number = split_comment_id(review.id)[1]
     made = replace(review, id=make_comment_id(CommentKind.REVIEW_COMMENT, number))
@@ -84,9 +84,9 @@ def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: 
 
 
 def _reviewed(store: Store, by: By, item: Issue, now: Instant, act: Review) -> tuple[Store, Comment]:
-    """A verdict needs no text. Nobody gives one on their own pull request."""
-    if act.verdict not in VERDICTS:
-        raise Refusal(422, f"the verdict must be one of {', '.join(VERDICTS)}")
+    """A stance needs no text. Nobody takes one on their own pull request."""
+    if act.verdict not in REVIEW_STANCES:
+        raise Refusal(422, f"the verdict must be one of {', '.join(REVIEW_STANCES)}")
     if act.body or act.verdict == "commented":
         _check(act.body)
     if item.branch is None:

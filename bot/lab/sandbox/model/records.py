@@ -24,7 +24,7 @@ from bot.lab.sandbox.model.tree import Tree, extract_files
 UserKind = Literal["User", "Bot", "Organization"]
 StateReason = Literal["completed", "not_planned", "duplicate", "reopened"]
 CLOSED_AS: tuple[StateReason, ...] = ("completed", "not_planned", "duplicate")
-VERDICTS = ("commented", "approved", "changes_requested")
+REVIEW_STANCES = ("commented", "approved", "changes_requested")
 Access = Literal["read", "write", "admin"]
 Permissions = Mapping[str, Access]
 

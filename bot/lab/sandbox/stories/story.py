@@ -17,7 +17,7 @@ from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Relation, V
 from bot.config.document import UNINTENDED_COMMENT_ADVICE, Entry, find_number_read_as_comment, parse_document
 from bot.config.plain_text import NotTextError, read_text
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, JOB_ENDINGS, STATES
-from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
+from bot.lab.sandbox.model.records import CLOSED_AS, REVIEW_STANCES
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.stories.table import Table, each, table_of
@@ -31,7 +31,7 @@ _CHOICES = {
     "reason": CLOSED_AS,
     "state": STATES,
     "strategy": tuple(NoteConsistencyStrategy),
-    "verdict": VERDICTS,
+    "verdict": REVIEW_STANCES,
 }
 
 

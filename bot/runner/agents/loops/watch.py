@@ -45,14 +45,14 @@ class LoopWatch:
         if self.repeated_call.done():
             self._later_calls += len(calls)
             return
-        verdicts = [self._rule.add_call(call) for call in calls]
+        loop_signs = [self._rule.add_call(call) for call in calls]
         if not (calls and self._rule.has_repeats):
             return
         file_states = await asyncio.to_thread(lambda: dict(self._list_file_states()))
         if file_states != self._file_states:
             self._file_states = file_states
             self._rule.note_changed_files()
-        elif verdicts[-1]:
+        elif loop_signs[-1]:
             self._found_at = time.monotonic()
             self.repeated_call.set_result(calls[-1])
 

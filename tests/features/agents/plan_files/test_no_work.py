@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, Verdict
+from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, Proposal
 from bot.crews.split.planner_task import describe_plan
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.lab.sandbox import acts
@@ -51,9 +51,9 @@ async def test_plan_in_any_language_is_one_issue(tmp_path, capfd):
     assert (code, "ecos approve" in said) == (0, True), said
 
 
-def split_with_verdict(verdict, file="theme.css"):
+def split_with_kind(kind, file="theme.css"):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
-    left_out = (LeftOut("dark mode", "See the theme.", verdict, (f"Vault:{file}",)),) if verdict else ()
+    left_out = (LeftOut("dark mode", "See the theme.", kind, (f"Vault:{file}",)),) if kind else ()
     finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
 
     def crew(job):
@@ -70,23 +70,23 @@ def split_with_verdict(verdict, file="theme.css"):
     return harness, master
 
 
-@pytest.mark.parametrize("verdict", mark_long_except([*Verdict, None], Verdict.DONE))
-def test_master_issue_is_closed_only_if_the_planner_finds_all_done(verdict):
-    harness, master = split_with_verdict(verdict)
+@pytest.mark.parametrize("kind", mark_long_except([*LeftOutKind, None], LeftOutKind.DONE))
+def test_master_issue_is_closed_only_if_the_planner_finds_all_done(kind):
+    harness, master = split_with_kind(kind)
 
     replies = "".join(harness.list_reply_texts(f"Vault#{master.at.number}"))
-    assert master.open is (verdict is not Verdict.DONE)
+    assert master.open is (kind is not LeftOutKind.DONE)
     assert ("ecos closes this master issue" in replies) is not master.open
 
 
 def test_master_issue_stays_open_if_the_file_that_does_the_work_is_invented():
-    _, master = split_with_verdict(Verdict.DONE, "night.css")
+    _, master = split_with_kind(LeftOutKind.DONE, "night.css")
 
     assert master.open
 
 
 def test_issue_that_a_person_opened_stays_open_without_work():
-    harness, master = split_with_verdict(Verdict.DONE)
+    harness, master = split_with_kind(LeftOutKind.DONE)
     harness.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Mine", master.body))
     name = f"Vault#{master.at.number + 1}"
     harness.comment("anna", name, "/ecos split")

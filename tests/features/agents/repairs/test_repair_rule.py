@@ -12,9 +12,9 @@ from bot.features.agents.repairs.commands import RepairRefused, RepairWaits
 from bot.features.agents.repairs.tracking import find_pull_maker, track_repairs
 from bot.features.agents.tools.repairs import find_repairable_pull, list_issues_to_repair
 from bot.orchestrator.rules.command import handle_commands
-from bot.record.inbound import CommentWritten, DashboardCommandSubmitted, Verdict
+from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
 from bot.record.policy import Agent
-from bot.record.snapshots import Branches, CommentSnapshot, Marks, Source
+from bot.record.snapshots import Branches, CommentSnapshot, Marks, ReviewStance, Source
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run, find_intervention_reason
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, MARKS, TERMINAL_HOLDER, Claim, ClaimHolder, ClaimStage, StoredMarks
@@ -115,15 +115,15 @@ def test_pull_request_is_an_agents_only_if_its_bot_opened_it_or_its_user_did_dur
 def test_review_of_an_agent_neither_approves_nor_gives_new_attempts(reviewer, approvers, attempts):
     state = build_pull_state(repair=replace(REPAIR, attempts=2))
 
-    def review(verdict):
+    def review(stance):
         source = Source("delivery", INSTALLATION, state.repositories[API].snapshot, reviewer)
         comment = CommentSnapshot(4, reviewer, "review", NOW, NOW)
-        written = CommentWritten(source, state.items[PULL], comment, verdict=verdict)
+        written = CommentWritten(source, state.items[PULL], comment, stance=stance)
         decision = track_repairs(written, build_situation(state, {(BOB, API): Permission.TRIAGE}))
         return get_repair_state(PULL, apply_facts(state, decision.facts))
 
-    assert review(Verdict.APPROVED).approvers == approvers
-    assert review(Verdict.CHANGES_REQUESTED).attempts == attempts
+    assert review(ReviewStance.APPROVED).approvers == approvers
+    assert review(ReviewStance.CHANGES_REQUESTED).attempts == attempts
 
 
 def request_repair(state, item, by=ANNA):

@@ -1,4 +1,4 @@
-"""A model's verdicts on lines that get no issue, the file paths in its issues, and requests to revise a split."""
+"""Why a model gives lines no issue, the file paths in its issues, and requests to revise a split."""
 
 from dataclasses import replace
 
@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import LeftOut, LookupKind, LookupQuestion, Proposal, Revision, Verdict, apply_revision
+from bot.crews.proposal import LeftOut, LeftOutKind, LookupKind, LookupQuestion, Proposal, Revision, apply_revision
 from bot.crews.split.step_order import dump_prompt_json
 from bot.features.agents.split import comment
 from bot.features.agents.split.paths import check_paths
@@ -52,15 +52,15 @@ def section(text, title):
 
 
 @pytest.mark.slow
-def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_evidence():
-    verdicts = (
-        LeftOut("T1", "It is there.", Verdict.DONE, ("WAZAA:bench/load.py:12", "WAZAA:gone.py")),
-        LeftOut("T2", "It is there too.", Verdict.DONE, ("gerivdb/Vault:secret/report.py",)),
-        LeftOut("T3", "Which **pager**?", Verdict.QUESTION),
-        LeftOut("how fast agents are", "After the audit.", Verdict.POSTPONED),
-        LeftOut("Words that the plan lacks", "Buy a server.", Verdict.POSTPONED),
+def test_proposal_shows_what_the_model_leaves_out_and_cites_only_existing_visible_files_as_evidence():
+    left_out = (
+        LeftOut("T1", "It is there.", LeftOutKind.DONE, ("WAZAA:bench/load.py:12", "WAZAA:gone.py")),
+        LeftOut("T2", "It is there too.", LeftOutKind.DONE, ("gerivdb/Vault:secret/report.py",)),
+        LeftOut("T3", "Which **pager**?", LeftOutKind.QUESTION),
+        LeftOut("how fast agents are", "After the audit.", LeftOutKind.POSTPONED),
+        LeftOut("Words that the plan lacks", "Buy a server.", LeftOutKind.POSTPONED),
     )
-    world, _ = planning(Proposal((), verdicts))
+    world, _ = planning(Proposal((), left_out))
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
     world.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), "secret/report.py", "pass"))
 
@@ -79,8 +79,8 @@ def test_proposal_shows_model_verdicts_and_cites_only_existing_visible_files_as_
 def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_the_plan():
     body = "Voir `bench/load.py` et `bench/rate.py`.\n\n- Appelle `https://other.example/v1`."
     issue = replace(FIRST, repository="WAZAA", body=body)
-    verdicts = (LeftOut("T2", "Là.", Verdict.DONE, ("bench/load.py",)),)
-    world, _ = planning(Proposal((issue,), (*verdicts, LeftOut("T3", "Qui ?", Verdict.QUESTION))))
+    left_out = (LeftOut("T2", "Là.", LeftOutKind.DONE, ("bench/load.py",)),)
+    world, _ = planning(Proposal((issue,), (*left_out, LeftOut("T3", "Qui ?", LeftOutKind.QUESTION))))
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
 
@@ -130,7 +130,7 @@ def test_titles_differing_in_direction_or_negation_are_not_duplicates(first, sec
 
 def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
     proposal = Proposal((FIRST, SECOND, THIRD), (LeftOut("T4", "Later"), LeftOut("T5", "Later")))
-    changed, done = replace(FIRST, lines=("T1", "T4")), LeftOut("T2", "There", Verdict.DONE)
+    changed, done = replace(FIRST, lines=("T1", "T4")), LeftOut("T2", "There", LeftOutKind.DONE)
 
     revised = apply_revision(proposal, Revision((changed,), ("N2",), (done,)))
 
@@ -140,7 +140,7 @@ def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
 
 @pytest.mark.slow
 def test_split_instruction_revises_the_proposal_including_manual_edits():
-    first = Proposal((FIRST, SECOND), (LeftOut("T3", "Which pager?", Verdict.QUESTION),))
+    first = Proposal((FIRST, SECOND), (LeftOut("T3", "Which pager?", LeftOutKind.QUESTION),))
     added = replace(THIRD, quote="use the team's pager")
     world, briefs = planning(first, Proposal((FIRST, SECOND, added), ()))
     world.tell("/ecos split")
@@ -203,7 +203,7 @@ def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(re
     world = CodeWorld(reads_code=reads_code)
     world.write("WAZAA", {"cards/balance.py": "pass"})
     issue = propose_issue("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
-    done = LeftOut("Sell gift cards", "It is there.", Verdict.DONE, ("WAZAA:gone.py",))
+    done = LeftOut("Sell gift cards", "It is there.", LeftOutKind.DONE, ("WAZAA:gone.py",))
     check = LookupQuestion(LookupKind.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
 
     text = world.split(HERE, [check, check], [issue])

@@ -6,7 +6,15 @@ import pytest
 
 from bot.basics.vocabulary import FactId
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue, Revision, Verdict, apply_revision
+from bot.crews.proposal import (
+    MAX_PROPOSED_ISSUES,
+    LeftOut,
+    LeftOutKind,
+    Proposal,
+    ProposedIssue,
+    Revision,
+    apply_revision,
+)
 from bot.features.agents.split import comment
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
@@ -138,9 +146,9 @@ def test_french_proposal_marks_and_files_the_step_in_french():
 @pytest.mark.parametrize(
     ("line", "answer"),
     [
-        ("Release", answer_with((ADD, SHOW), LeftOut("T2", "A release", Verdict.PERSON))),
+        ("Release", answer_with((ADD, SHOW), LeftOut("T2", "A release", LeftOutKind.PERSON))),
         ("Release", answer_with((ADD, SHOW, replace(propose("N3", "Release", "T2"), body="", is_manual=True)))),
-        ("Release (manual)", answer_with((ADD, SHOW), LeftOut("T2", "No work", Verdict.OTHER))),
+        ("Release (manual)", answer_with((ADD, SHOW), LeftOut("T2", "No work", LeftOutKind.OTHER))),
         ("Release (manual)", answer_with((ADD, SHOW))),
         ("Release (manual)", answer_with((ADD, SHOW, propose("N3", "Ship", "T2", quote="Release (manual)")))),
         ("Release (manual)", answer_with((propose("N1", "Add half", "T1", "T2"), SHOW))),
@@ -159,7 +167,7 @@ def test_step_in_a_models_proposal_is_manual_and_ordered_as_in_the_plan(line, an
 
 
 def test_marked_line_that_the_model_calls_postponed_gets_no_issue():
-    answer = answer_with((ADD, SHOW), LeftOut("T2", "Not this year", Verdict.POSTPONED))
+    answer = answer_with((ADD, SHOW), LeftOut("T2", "Not this year", LeftOutKind.POSTPONED))
 
     assert list_manual_titles(start_with_crew_answer(answer, PLAN)) == []
 
@@ -169,8 +177,8 @@ def test_step_from_prose_is_placed_where_the_plan_mentions_it():
         propose("N1", "Add half", quote="add a function for halves"),
         propose("N2", "Show it", quote="show it on the page"),
     )
-    release = LeftOut("publish version two", "A release", Verdict.PERSON)
-    unquoted = LeftOut("Words that the plan lacks", "Buy a server.", Verdict.PERSON)
+    release = LeftOut("publish version two", "A release", LeftOutKind.PERSON)
+    unquoted = LeftOut("Words that the plan lacks", "Buy a server.", LeftOutKind.PERSON)
 
     world = start_with_crew_answer(answer_with(issues, release, unquoted), PROSE)
 
@@ -184,7 +192,7 @@ def test_step_from_prose_is_placed_where_the_plan_mentions_it():
 
 
 def test_step_is_proposed_although_an_issue_outside_the_plan_has_its_title():
-    release = LeftOut("publish version two", "A release", Verdict.PERSON)
+    release = LeftOut("publish version two", "A release", LeftOutKind.PERSON)
     world = SplitHarness(SimulationSettings(crew=lambda job: ((), answer_with((), release))))
     world.create_issue("anna", "WAZAA", "Publish version two", "")
     world.edit_body("anna", HERE, PROSE)
@@ -210,7 +218,7 @@ def test_proposal_that_a_step_takes_beyond_the_limit_is_refused():
 def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():
     def answer(job):
         if job.brief.wish is None:
-            return (), answer_with((ADD, SHOW), LeftOut("T2", "A release", Verdict.PERSON))
+            return (), answer_with((ADD, SHOW), LeftOut("T2", "A release", LeftOutKind.PERSON))
         reworded = replace(propose("N3", "Ship", "T2", quote="Release"), needs=("N1",))
         revised = apply_revision(job.brief.wish.earlier, Revision((reworded,)))
         return (), Finished((), DraftAuthorKind.CREW, proposal=revised)
@@ -232,7 +240,7 @@ def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():
 def test_wish_leaves_a_step_to_the_agents_if_the_person_has_removed_its_mark():
     def answer(job):
         if job.brief.wish is None:
-            return (), answer_with((ADD, SHOW), LeftOut("T2", "A release", Verdict.PERSON))
+            return (), answer_with((ADD, SHOW), LeftOut("T2", "A release", LeftOutKind.PERSON))
         reworded = propose("N3", "Ship", "T2", quote="Release (manual)")
         revised = apply_revision(job.brief.wish.earlier, Revision((reworded,)))
         return (), Finished((), DraftAuthorKind.CREW, proposal=revised)

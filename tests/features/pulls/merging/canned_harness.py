@@ -144,6 +144,6 @@ class CannedDesk:
         return MergeCandidate(self.request, self.request.pulls[position], self.audience, self.now)
 
     def judge(self, pull=LIB):
-        """Return the worker's verdict."""
+        """Return the worker's next step."""
         merge = collect_stored_facts(self.request, self.audience, self.now)
-        return asyncio.run(FactReader(merge, self.audience, ReadRound(self.send, run_in_turn)).fetch_verdict(pull))
+        return asyncio.run(FactReader(merge, self.audience, ReadRound(self.send, run_in_turn)).fetch_next_step(pull))

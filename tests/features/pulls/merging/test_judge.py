@@ -1,4 +1,4 @@
-"""Each guard of the judge, as a table of facts and verdicts."""
+"""Each guard of the judge, as a table of facts and next steps."""
 
 import pytest
 
@@ -128,33 +128,33 @@ ONE_PULL = {
 }
 
 
-@pytest.mark.parametrize(("facts", "verdict"), **list_rows(ONE_PULL))
-def test_next_step_of_one_pull_request(facts, verdict):
-    assert find_next_step(LIB, make_merge(make_pull(**facts))) == verdict
+@pytest.mark.parametrize(("facts", "next_step"), **list_rows(ONE_PULL))
+def test_next_step_of_one_pull_request(facts, next_step):
+    assert find_next_step(LIB, make_merge(make_pull(**facts))) == next_step
 
 
 @pytest.mark.parametrize(
-    ("facts", "verdict"),
+    ("facts", "next_step"),
     **list_rows({name: row for name, row in ONE_PULL.items() if not {"checks", "landings"} & {*row[0]}}),
 )
-def test_despite_checks_overrides_no_other_guard(facts, verdict):
-    assert find_next_step(LIB, make_merge(make_pull(**facts), despite_checks=True)) == verdict
+def test_despite_checks_overrides_no_other_guard(facts, next_step):
+    assert find_next_step(LIB, make_merge(make_pull(**facts), despite_checks=True)) == next_step
 
 
 @pytest.mark.parametrize(
-    ("more", "verdict"),
+    ("more", "next_step"),
     [
         ({"is_on": False}, stop("turned-off")),
         ({"now": ASKED_AT + DAY - 1}, MERGE),
         ({"now": ASKED_AT + DAY}, stop("expired", "test-due")),
     ],
 )
-def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, verdict):
-    assert find_next_step(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == verdict
+def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, next_step):
+    assert find_next_step(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == next_step
 
 
 def list_readings(pull, make_facts):
-    """List what the judge asks for, until it has a verdict. ``make_facts`` takes what is unread of each."""
+    """List what the judge asks for, until it has a next step. ``make_facts`` takes what is unread of each."""
     readings = []
     while True:
         merge = make_facts(lambda other: {*Reading} - {row.reading for row in readings if row.pull == other})
@@ -183,7 +183,7 @@ READINGS = {
 
 
 @pytest.mark.parametrize(("facts", "names"), **list_rows(READINGS))
-def test_verdict_rests_only_on_what_was_read_and_nothing_else_is_read(facts, names):
+def test_next_step_rests_only_on_what_was_read_and_nothing_else_is_read(facts, names):
     readings = list_readings(LIB, lambda unread: make_merge(make_pull(unread=unread(LIB), **facts)))
     assert readings == [(LIB, name) for name in names]
 
@@ -249,15 +249,15 @@ DEPENDENT = {
 }
 
 
-@pytest.mark.parametrize(("facts", "verdict"), **list_rows(DEPENDENT))
-def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, verdict):
+@pytest.mark.parametrize(("facts", "next_step"), **list_rows(DEPENDENT))
+def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, next_step):
     merge = make_merge(make_library(), make_dependent(**facts))
-    assert find_next_step(APP, merge) == verdict
-    assert find_next_step(LIB, merge) == (MERGE if verdict == TURN else PENDING)
+    assert find_next_step(APP, merge) == next_step
+    assert find_next_step(LIB, merge) == (MERGE if next_step == TURN else PENDING)
 
 
 @pytest.mark.parametrize(
-    ("facts", "verdict"),
+    ("facts", "next_step"),
     [
         ({"checks": FAILING}, MERGE),
         ({"shown": {"head": "new"}}, PENDING),
@@ -265,15 +265,15 @@ def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, verd
         (DRAFT, PENDING),
     ],
 )
-def test_write_looks_only_for_what_has_ended_the_merge_of_a_dependent(facts, verdict):
-    assert find_next_step(LIB, make_merge(make_library(), make_dependent(**facts), was_just_judged=True)) == verdict
+def test_write_looks_only_for_what_has_ended_the_merge_of_a_dependent(facts, next_step):
+    assert find_next_step(LIB, make_merge(make_library(), make_dependent(**facts), was_just_judged=True)) == next_step
 
 
-@pytest.mark.parametrize(("checks", "verdict"), [(make_checks(), MERGE), (RUNNING, wait("dependent-pending", OTHER))])
-def test_library_waits_for_another_library_of_its_dependent_but_not_for_an_unrelated_pull(checks, verdict):
+@pytest.mark.parametrize(("checks", "next_step"), [(make_checks(), MERGE), (RUNNING, wait("dependent-pending", OTHER))])
+def test_library_waits_for_another_library_of_its_dependent_but_not_for_an_unrelated_pull(checks, next_step):
     other = make_library(OTHER, checks=checks)
     merge = make_merge(make_library(), other, make_dependent(needs=(LIB, OTHER)), make_pull(SITE, checks=RUNNING))
-    assert find_next_step(LIB, merge) == verdict
+    assert find_next_step(LIB, merge) == next_step
     assert list_related_pulls(LIB, merge) == [OTHER, APP]
 
 
@@ -287,11 +287,12 @@ def test_pull_requests_are_not_related_through_a_dependent_that_was_left_out():
 
 
 @pytest.mark.parametrize(
-    ("stage", "verdict"), [("conflict", stop("dependency", "dependent-stopped", APP)), ("merged", MERGE)]
+    ("stage", "next_step"), [("conflict", stop("dependency", "dependent-stopped", APP)), ("merged", MERGE)]
 )
-def test_library_stops_with_its_dependent(stage, verdict):
+def test_library_stops_with_its_dependent(stage, next_step):
     assert (
-        find_next_step(LIB, make_merge(make_library(), make_pull(APP, pinned={"stage": MergeStage(stage)}))) == verdict
+        find_next_step(LIB, make_merge(make_library(), make_pull(APP, pinned={"stage": MergeStage(stage)})))
+        == next_step
     )
 
 
@@ -318,12 +319,12 @@ LEFT_OUT = {
 }
 
 
-@pytest.mark.parametrize(("facts", "despite_checks", "verdict"), **list_rows(LEFT_OUT))
-def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(facts, despite_checks, verdict):
+@pytest.mark.parametrize(("facts", "despite_checks", "next_step"), **list_rows(LEFT_OUT))
+def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(facts, despite_checks, next_step):
     others = [make_pull(SITE, shown={"is_open": False}), make_pull(APP, **facts)]
     library = make_library(dependents=(OTHER, SITE, APP))
     merged = make_pull(OTHER, pinned={"stage": MergeStage.MERGED}, shown=CONFLICT)
-    assert find_next_step(LIB, make_merge(library, merged, left_out=others, despite_checks=despite_checks)) == verdict
+    assert find_next_step(LIB, make_merge(library, merged, left_out=others, despite_checks=despite_checks)) == next_step
 
 
 HELD_BY_APP = stop("dependency", "dependent-stopped", APP)

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.facts import MergeStepDue
 from bot.features.pulls.merging.landing_worker import _is_obsolete
 from bot.features.pulls.merging.outages import FailureTracker
 from bot.features.pulls.merging.sending import MergeOutcome, send_merge
-from bot.features.pulls.merging.worker import _add_verdict, _advance_request
+from bot.features.pulls.merging.worker import _add_next_step, _advance_request
 from bot.features.pulls.merging.write import MergePull, _record_outcome, _record_refusal
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.github.read_round import run_in_turn
@@ -97,7 +97,7 @@ def test_installation_that_stands_back_merges_nothing():
     [(replace(MERGE, item=APP), []), (replace(MERGE, asked=OTHER), []), (MergePull(APP, OTHER, NOW), ["waiting"])],
     ids=["of its request", "in its repository", "elsewhere"],
 )
-def test_no_merge_is_due_while_one_is_sent_that_would_outdate_its_verdict(action, stages):
+def test_no_merge_is_due_while_one_is_sent_that_would_outdate_its_judgement(action, stages):
     desk = CannedDesk()
     add_to_outbox(desk, action)
     assert list_stages(desk) == stages
@@ -111,7 +111,7 @@ def test_report_waits_for_the_first_look_at_the_default_branch(health, stages):
 
 
 def test_step_says_that_its_new_head_merges_the_base():
-    step = _add_verdict(
+    step = _add_next_step(
         MergeStepDue(SITE, ASKED_AT, LIB, MergeStage.WAITING), AnnouncedCommit(NEW, merges_base=True), NOW
     )
     assert (step.new_head, step.merges_base) == (NEW, True)

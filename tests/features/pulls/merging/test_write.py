@@ -57,8 +57,8 @@ WRITES = {
     "gone": ({}, {PULL: 404}, {}, [], "closed"),
     "waits again": ({}, {PULL: show_pull(mergeable=None)}, {}, [], None),
     "base has moved": ({}, {"lib/branches/main": show_branch(NEW)}, {}, [], None),
-    "verdict of a minute ago": ({}, {}, {"judged_at": NOW - 60_000}, MERGE_CALL, "merged"),
-    "older verdict": ({}, {}, {"judged_at": NOW - 60_001}, [], None),
+    "judgement of a minute ago": ({}, {}, {"judged_at": NOW - 60_000}, MERGE_CALL, "merged"),
+    "older judgement": ({}, {}, {"judged_at": NOW - 60_001}, [], None),
     "update": (
         {"may_update": True},
         BEHIND,
@@ -74,7 +74,7 @@ WRITES = {
 
 
 @pytest.mark.parametrize(("pinned", "answers", "action", "sent", "stage"), **list_rows(WRITES))
-def test_write_is_sent_only_if_a_new_verdict_agrees(pinned, answers, action, sent, stage):
+def test_write_is_sent_only_if_a_new_judgement_agrees(pinned, answers, action, sent, stage):
     assert write(CannedDesk(pin(judged_base=TIP, **pinned), answers=answers), action) == (sent, stage)
 
 

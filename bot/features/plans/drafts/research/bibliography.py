@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language
-from bot.features.plans.drafts.research.matcher import CheckedReference, ReferenceVerdict
+from bot.features.plans.drafts.research.matcher import CheckedReference, ReferenceStatus
 from bot.features.plans.drafts.research.paper_search import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.features.plans.drafts.research.references import PaperReference, find_references, find_unparsed_entries
 from bot.orchestrator.runtime.paper_library import Paper, PaperLibrary, PaperService
@@ -22,7 +22,7 @@ class Bibliography:
     away: Mapping[PaperService, str]
     """The services that did not answer, each with the reason."""
     empty: bool
-    """Whether the text has no verdict and no suggestion.
+    """Whether the text has no result of a check and no suggestion.
 
     Entries that could not be parsed count as content only if there is no reference.
     """
@@ -35,13 +35,13 @@ async def build_bibliography(text: str, domain: str, library: PaperLibrary, lang
     texts = TEXTS[language]
     checks = await search.check_references(parsed_references[:MAX_CHECKED_REFERENCES])
     over_limit = [
-        CheckedReference(reference, ReferenceVerdict.NOT_CHECKED)
+        CheckedReference(reference, ReferenceStatus.NOT_CHECKED)
         for reference in parsed_references[MAX_CHECKED_REFERENCES:]
     ]
     suggestions = await search.suggest_papers(domain, checks + over_limit) if domain else []
     rows = [
         texts.row(
-            verdict=check.verdict.value,
+            status=check.status.value,
             written=_format_reference(check.reference),
             paper=check.paper and _format_paper(check.paper),
             differs=check.differs,
@@ -60,7 +60,7 @@ async def build_bibliography(text: str, domain: str, library: PaperLibrary, lang
         away=[service.value for service in search.failed_services],
         stand_ins=library.settings.uses_stand_ins,
     )
-    has_news = any(check.verdict is not ReferenceVerdict.NOT_CHECKED for check in checks) if checks else unparsed
+    has_news = any(check.status is not ReferenceStatus.NOT_CHECKED for check in checks) if checks else unparsed
     return Bibliography(str(section_text), search.failed_services, not (suggestions or has_news))
 
 

@@ -17,7 +17,7 @@ MIN_SIMILARITY_WITHOUT_AUTHOR = 0.8
 """The share of words that two titles need in common if they have no author in common."""
 
 
-class ReferenceVerdict(StrEnum):
+class ReferenceStatus(StrEnum):
     FOUND = "found"
     DIFFERS = "differs"
     REGISTERED = "registered"
@@ -28,10 +28,10 @@ class ReferenceVerdict(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CheckedReference:
-    """A reference with the verdict of its check, and the paper that was found for it."""
+    """A reference with the status of its check, and the paper that was found for it."""
 
     reference: PaperReference
-    verdict: ReferenceVerdict
+    status: ReferenceStatus
     paper: Paper | None = None
     differs: tuple[str, ...] = ()
     """The names of the fields in which the reference and the paper differ, such as title, year and authors."""
@@ -45,16 +45,16 @@ def compare_with_paper(reference: PaperReference, paper: Paper) -> CheckedRefere
         "authors": paper.authors and not all(_is_author_of(name, paper) for name in reference.authors),
     }
     differs = tuple(name for name, is_mismatch in mismatches.items() if is_mismatch)
-    return CheckedReference(reference, ReferenceVerdict.DIFFERS if differs else ReferenceVerdict.FOUND, paper, differs)
+    return CheckedReference(reference, ReferenceStatus.DIFFERS if differs else ReferenceStatus.FOUND, paper, differs)
 
 
 def match_closest_paper(reference: PaperReference, papers: Iterable[Paper]) -> CheckedReference:
-    """Compare ``reference`` with the best match among ``papers``. The verdict is "not found" if none is close
+    """Compare ``reference`` with the best match among ``papers``. The status is "not found" if none is close
     enough.
     """
     best = max(papers, key=lambda paper: (_score_match(reference, paper), paper.id), default=None)
     if best is None or not _score_match(reference, best):
-        return CheckedReference(reference, ReferenceVerdict.NOT_FOUND)
+        return CheckedReference(reference, ReferenceStatus.NOT_FOUND)
     return compare_with_paper(reference, best)
 
 

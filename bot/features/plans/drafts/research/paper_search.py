@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.features.plans.drafts.research.matcher import (
     CheckedReference,
-    ReferenceVerdict,
+    ReferenceStatus,
     compare_with_paper,
     is_title_of_paper,
     match_closest_paper,
@@ -48,30 +48,30 @@ class PaperSearch:
         return [await self.check_reference(reference) for reference in references]
 
     async def check_reference(self, reference: PaperReference) -> CheckedReference:
-        """Look up ``reference`` by its id, or else search for its title, and return the verdict.
+        """Look up ``reference`` by its id, or else search for its title, and return the status.
 
         A search yields "not found" or "differs" only if both services answered, since either may have the
         paper.
         """
-        unchecked = CheckedReference(reference, ReferenceVerdict.NOT_CHECKED)
+        unchecked = CheckedReference(reference, ReferenceStatus.NOT_CHECKED)
         if reference.id:
             service = PaperService.CROSSREF if DOI.fullmatch(reference.id) else PaperService.ARXIV
             if (paper := await self._fetch_paper_by_id(service, reference.id)) is not None:
-                registered = CheckedReference(reference, ReferenceVerdict.REGISTERED, paper)
+                registered = CheckedReference(reference, ReferenceStatus.REGISTERED, paper)
                 return registered if paper.agency else compare_with_paper(reference, paper)
             if service in self.failed_services and reference.id not in self._preprints:
                 return unchecked
             if not reference.title:
-                return CheckedReference(reference, ReferenceVerdict.NOT_FOUND)
+                return CheckedReference(reference, ReferenceStatus.NOT_FOUND)
         papers: list[Paper] = []
         for service in PaperService:
             papers += await self._query_unless_failed(PaperQuery(service, "", reference.title, reference.authors[:3]))
-            if (best := match_closest_paper(reference, papers)).verdict is ReferenceVerdict.FOUND:
+            if (best := match_closest_paper(reference, papers)).status is ReferenceStatus.FOUND:
                 break
-        if self.failed_services and best.verdict is not ReferenceVerdict.FOUND:
+        if self.failed_services and best.status is not ReferenceStatus.FOUND:
             return unchecked
         if reference.id and best.paper and best.paper.id != reference.id:
-            return replace(best, verdict=ReferenceVerdict.DIFFERS, differs=(*best.differs, "id"))
+            return replace(best, status=ReferenceStatus.DIFFERS, differs=(*best.differs, "id"))
         return best
 
     async def suggest_papers(self, domain: str, cited: Sequence[CheckedReference]) -> list[Paper]:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import FactId, IssueId, ItemState
 from bot.crews.brief import UNSAID, Brief, Explanation, PlanLineKind, WorkFact
-from bot.crews.findings import Found, PlanItemVerdict, counts_as_work
+from bot.crews.findings import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import Finished
 from bot.features.plans.drafts.texts import TEXTS
 from bot.record.draft import DraftAuthorKind
@@ -18,14 +18,14 @@ from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown, TemplateMacros
 
 FINDING_ORDER = (
-    PlanItemVerdict.CONTRADICTION,
-    PlanItemVerdict.DOUBT,
-    PlanItemVerdict.MISSING,
-    PlanItemVerdict.PARTLY,
-    PlanItemVerdict.UNDERWAY,
-    PlanItemVerdict.DONE,
-    PlanItemVerdict.OUTSIDE,
-    PlanItemVerdict.UNPLANNED,
+    PlanItemStatus.CONTRADICTION,
+    PlanItemStatus.DOUBT,
+    PlanItemStatus.MISSING,
+    PlanItemStatus.PARTLY,
+    PlanItemStatus.UNDERWAY,
+    PlanItemStatus.DONE,
+    PlanItemStatus.OUTSIDE,
+    PlanItemStatus.UNPLANNED,
 )
 """The order in which the kinds of findings are shown. What needs a person's attention comes first."""
 MAX_SECTION_CHARS = 30_000
@@ -92,7 +92,7 @@ def render_comparison_section(
     if omitted_count:
         parts.append(say.more(count=omitted_count))
     if known := [found.finding for found in findings if found.is_known_to_readers]:
-        parts.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemVerdict.DONE)))
+        parts.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)))
     parts += _describe_what_was_not_compared(brief, finished.engine, unjudged)
     omitted = f" {say.omitted(count=brief.omitted)}" if brief.omitted else ""
     parts.append(f"<sub>{render_signature(say, finished)}{omitted}</sub>")

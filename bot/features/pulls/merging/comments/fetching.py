@@ -18,7 +18,7 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.correction import get_recorded_mistakes
 from bot.record.link import Origin
-from bot.record.snapshots import Verdict
+from bot.record.snapshots import ReviewStance
 from bot.record.text import TextLookup
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.model import State
@@ -79,7 +79,7 @@ class ThreadFetcher:
             texts += self._listed[item] if item in self._listed else await reader.fetch_comments()
         if reader and thread.kind is ThreadKind.PULL:
             texts += await reader.fetch_unresolved_line_comments()
-            texts += (review for review in await reader.fetch_reviews() if review.verdict is not Verdict.DISMISSED)
+            texts += (review for review in await reader.fetch_reviews() if review.stance is not ReviewStance.DISMISSED)
             if LIST_UNAVAILABLE in reader.missing.values():
                 raise Outage(f"GitHub does not list the comments of {reader.ref} at present")
         if reader is None or reader.missing.keys() - {"resolved_comments"}:
@@ -112,7 +112,7 @@ def _read_comments(
             body=body,
             has_words=has_own_words or bool(addressees),
             is_agent_report=has_agent_mark(body),
-            approves=isinstance(text, Review) and text.verdict is Verdict.APPROVED,
+            approves=isinstance(text, Review) and text.stance is ReviewStance.APPROVED,
             line_thread=(text.in_reply_to_id or text.id) if isinstance(text, LineComment) else 0,
             review=_get_review_id(text),
             is_for_thread=has_own_words or thread.item in addressees,

@@ -19,8 +19,8 @@ from tests.features.plans.drafts.research.served import serve_fake_paper_service
 
 DATA_SETS = ("references", "held_out")
 """The names of the YAML files with labelled references."""
-ALARM_VERDICTS = ("differs", "not-found")
-"""The verdicts that report a reference as wrong."""
+ALARM_STATUSES = ("differs", "not-found")
+"""The statuses that report a reference as wrong."""
 
 
 @cache
@@ -43,11 +43,11 @@ def load_works(name: str) -> dict[str, Work]:
 
 
 def matches_label(row: Any, checked: CheckedReference | None, works_by_key: dict[str, Work]) -> bool:
-    """Return whether a check agrees with its labelled row on the verdict, the differing fields and the paper.
+    """Return whether a check agrees with its labelled row on the status, the differing fields and the paper.
 
     Papers are compared by title, so a preprint of the expected work counts too.
     """
-    if checked is None or (checked.verdict, {*checked.differs}) != (row["label"], {*row["differs"]}):
+    if checked is None or (checked.status, {*checked.differs}) != (row["label"], {*row["differs"]}):
         return False
     return checked.paper is None or checked.paper.title.lower() == works_by_key[row["work"]].title.lower()
 
@@ -59,19 +59,19 @@ async def score_data_set(name: str) -> int:
         for row in load_labelled_data(name)["references"]:
             read = find_references(f"## References\n\n{row['line']}")
             checked = await PaperSearch(services.library.ask).check_reference(read[0]) if read else None
-            actual = checked.verdict.value if checked else "not read"
+            actual = checked.status.value if checked else "not read"
             pairs.append((row["label"], actual))
             if not matches_label(row, checked, works_by_key):
                 wrong.append(f"  {row['label']}, but {actual}: {row['line']}")
     print(f"{name}.yml, model-labelled: {len(pairs) - len(wrong)}/{len(pairs)} right in every detail")
     for title, kinds in (
-        *((verdict, (verdict,)) for verdict in ("found", *ALARM_VERDICTS)),
-        ("any alarm", ALARM_VERDICTS),
+        *((status, (status,)) for status in ("found", *ALARM_STATUSES)),
+        ("any alarm", ALARM_STATUSES),
     ):
         hits = sum(label in kinds and actual in kinds for label, actual in pairs)
         expected_count, reported_count = (sum(pair[side] in kinds for pair in pairs) for side in (0, 1))
         print(f"  {title:<10} precision {hits}/{reported_count}, recall {hits}/{expected_count}")
-    alarms = [actual in ALARM_VERDICTS for label, actual in pairs if label == "found"]
+    alarms = [actual in ALARM_STATUSES for label, actual in pairs if label == "found"]
     print(f"  false alarms: {sum(alarms)} of {len(alarms)} right references", *wrong, sep="\n")
     return len(wrong)
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.plans.drafts.research.matcher import ReferenceVerdict, match_closest_paper
+from bot.features.plans.drafts.research.matcher import ReferenceStatus, match_closest_paper
 from bot.features.plans.drafts.research.references import PaperReference, find_references
 from bot.orchestrator.runtime.paper_library import Paper
 from tests.features.plans.drafts.research.harness import CITING
@@ -44,7 +44,7 @@ def test_common_citation_styles_parse_to_the_same_reference(line: str) -> None:
 
 
 @pytest.mark.long
-def test_title_matching_gives_the_labelled_verdict_for_each_reference() -> None:
+def test_title_matching_gives_the_labelled_status_for_each_reference() -> None:
     known = load_works("references")
     papers = [Paper(key, work.title, (*work.authors,), (work.year,)) for key, work in known.items()]
     for row in load_labelled_data("references")["references"]:
@@ -54,7 +54,7 @@ def test_title_matching_gives_the_labelled_verdict_for_each_reference() -> None:
 
 def test_paper_without_authors_does_not_match_a_reference_by_title_alone() -> None:
     chapter = Paper("10.5555/1", "Consensus")
-    assert match_closest_paper(PaperReference("Consensus", ("Doe",)), [chapter]).verdict is ReferenceVerdict.NOT_FOUND
+    assert match_closest_paper(PaperReference("Consensus", ("Doe",)), [chapter]).status is ReferenceStatus.NOT_FOUND
 
 
 @pytest.mark.long

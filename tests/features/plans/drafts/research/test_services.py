@@ -15,7 +15,7 @@ from bot.config.variables import read_variables_with_defaults
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.features.plans.drafts.research import shell
 from bot.features.plans.drafts.research.bibliography import build_bibliography
-from bot.features.plans.drafts.research.matcher import ReferenceVerdict
+from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.features.plans.drafts.research.paper_search import PaperSearch
 from bot.features.plans.drafts.research.references import PaperReference
 from bot.lab.sandbox.papers import arxiv
@@ -68,7 +68,7 @@ async def test_unavailable_paper_service_yields_not_checked_instead_of_not_found
         survey = PaperSearch(harness.library.ask)
         id_ = "2301.99999" if service == "arxiv" else "10.5555/1"
         for reference in (PaperReference("Unheard of"), PaperReference(id=id_)):
-            assert (await survey.check_reference(reference)).verdict is ReferenceVerdict.NOT_CHECKED
+            assert (await survey.check_reference(reference)).status is ReferenceStatus.NOT_CHECKED
         tries = sum(service in request.path for request, *_ in harness.stand_ins.seen)
         assert tries == (1 if "retry-after" in fault.headers else shell.MAX_ATTEMPTS)
 
@@ -124,7 +124,7 @@ async def test_doi_from_an_agency_other_than_crossref_is_reported_as_registered(
         absent, busy = Response(404, {}, b"Resource not found."), Response(503, {}, b"")
         harness.stand_ins.faults["crossref"] = chain([absent], repeat(busy))
         checked = await PaperSearch(harness.library.ask).check_reference(PaperReference(id="10.5281/zenodo.3"))
-        assert checked.verdict is ReferenceVerdict.NOT_CHECKED
+        assert checked.status is ReferenceStatus.NOT_CHECKED
 
 
 async def test_known_title_with_a_wrong_doi_is_reported_as_an_id_mismatch() -> None:
