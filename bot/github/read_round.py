@@ -68,6 +68,12 @@ class ReadRound:
                 raise errors[0]
 
 
+def forget_failure(call: Call, send: _Send) -> None:
+    """Keep ``call`` from counting as failed, if ``send`` is a round."""
+    if isinstance(send, ReadRound) and call in send.list_failed_calls():
+        send.forget(call)
+
+
 def bypass_round(send: _Send) -> _Send:
     """Return the function that really asks GitHub, also if ``send`` is a round."""
     return send.send_afresh if isinstance(send, ReadRound) else send

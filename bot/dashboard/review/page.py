@@ -82,7 +82,8 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         listing, prediction = judged
         for pull, remote in listing.pulls.items():
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
-        scope = MergeScope(pin_known_pulls(prediction.listed, audience), listing.observed, listing.comments)
+        pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
+        scope = MergeScope(pulls, listing.observed, listing.comments)
         review = describe_review(plan, audience, audience.state.policy.language, viewer.live, prediction, scope=scope)
     else:
         scope = foresee_scope(plan, predict_from_state(plan, audience), audience)

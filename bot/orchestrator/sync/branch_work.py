@@ -97,7 +97,7 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     whole = None if is_read else await history.compare(shown.base.sha, reading.head)
     if not is_read:
         branches = BRANCHES.of(state).get(pull)
-        reading = replace(reading, reach=_find_reach(None if branches and branches.base else whole))
+        reading = replace(reading, reach=find_comparison_reach(None if branches and branches.base else whole))
     if whole is None:
         return BranchWork(reading, delivered)
     branch = _Branch(history, whole, reading.head, delivered)
@@ -117,7 +117,8 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     return BranchWork(reading, delivered, kept, lost)
 
 
-def _find_reach(comparison: CommitComparison | None) -> ChangeReach:
+def find_comparison_reach(comparison: CommitComparison | None) -> ChangeReach:
+    """Return whom the changed files can reach. If GitHub may not have listed them all, that is all users."""
     if comparison is None or len(comparison.files) >= MAX_COMPARISON_FILES:
         return ChangeReach.ALL_USERS
     paths = (path for file in comparison.files for path in (file.filename, file.previous_filename))

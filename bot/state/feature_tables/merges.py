@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import Index, Instant, IssueId, PinKind, RepoId
+from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinTrial
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
@@ -236,6 +236,8 @@ class PinnedPull:
     """Whether users that follow the default branch are not tested, since the change cannot reach them."""
     recheck: StopRecheck | None = None
     """What ecos has last found of its stop, if that has changed since the request ended."""
+    reach: ChangeReach = ChangeReach.ALL_USERS
+    """Whom its merge can reach. It is all users unless ecos has read which files ``head`` changes."""
 
     @property
     def is_mended(self) -> bool:

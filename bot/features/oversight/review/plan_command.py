@@ -163,7 +163,9 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
     # The terminal prints the warnings with the rest of the review.
     warnings = (
-        list_warnings(MergeScope(pin_known_pulls(prediction.listed, audience)), audience) if audience.where else []
+        list_warnings(MergeScope(pin_known_pulls(prediction.listed, audience, prediction.reaches)), audience)
+        if audience.where
+        else []
     )
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (

@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import field
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import FOREVER, Instant, IssueId, ItemState, RepoId
+from bot.basics.vocabulary import FOREVER, ChangeReach, Instant, IssueId, ItemState, RepoId
 from bot.features.pulls.merging.arguments import NamedRelease
 from bot.features.pulls.merging.comments.report import CommentReport, fetch_comment_report
 from bot.features.pulls.merging.dependencies import map_dependents
@@ -17,6 +17,7 @@ from bot.features.pulls.merging.observed_findings import (
     list_missing_issues,
     list_pulls_with_unread_commands,
 )
+from bot.features.pulls.merging.outside.reach import fetch_change_reach, list_pulls_to_compare
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.prediction_data import LeftOut, OmissionReason
 from bot.features.pulls.merging.remote_repository import (
@@ -39,6 +40,7 @@ from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestOffer
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.branch_readings import get_change_reach
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
@@ -62,6 +64,8 @@ class MergeListing:
     comments: CommentReport | None = None
     unreadable: frozenset[RepoId] = frozenset()
     """The repositories that are left out since GitHub keeps failing for them."""
+    reaches: dict[IssueId, ChangeReach] = field(default_factory=dict)
+    """Whom each of ``pulls`` can reach at its listed head commit."""
 
     def pin_pulls(
         self,
@@ -85,6 +89,7 @@ class MergeListing:
                 dependents=tuple(sorted(self.dependents.get(pull, ()))),
                 pins=list_unmoved_pins(pull, remote_pull.head_commit, state),
                 may_update=pull in self.updatable,
+                reach=self.reaches.get(pull, ChangeReach.ALL_USERS),
                 test_plan=plan_merge_test(
                     pull, remote_pull.head_commit, state, is_trusted=pull in self.trusted, own_offers=offers
                 ),
@@ -96,11 +101,18 @@ class MergeListing:
 
 
 async def fetch_merge_listing(
-    item: IssueId, audience: Audience, send: Send, written_at: Instant = FOREVER, *, unreadable: Collection[RepoId] = ()
+    item: IssueId,
+    audience: Audience,
+    send: Send,
+    written_at: Instant = FOREVER,
+    *,
+    unreadable: Collection[RepoId] = (),
+    compares_files: bool = True,
 ) -> MergeListing:
     """Fetch what a merge of the pull request or plan ``item`` would take and leave out. Raises Outage.
 
-    Pull requests that joined the plan at or after ``written_at`` are left out.
+    Pull requests that joined the plan at or after ``written_at`` are left out. Unless it ``compares_files``, those
+    whose head commit ecos has not read count as reaching all users.
     """
     state = audience.state
     open_pulls = find_open_pulls(item, audience)
@@ -139,6 +151,10 @@ async def fetch_merge_listing(
     pulls = {pull: shown[pull] for pull in selection.taken}
     missing, is_merged = judge_completion(item, selection.taken, selection.left_out, audience, just_merged)
     updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
+    reaches = {pull: get_change_reach(pull, pulls[pull].head_commit, state) for pull in pulls}
+    if compares_files:
+        for pull in list_pulls_to_compare(pulls, audience):
+            reaches[pull] = await fetch_change_reach(pull, pulls[pull], state, send)
     return MergeListing(
         pulls=pulls,
         left_out=selection.left_out,
@@ -148,6 +164,7 @@ async def fetch_merge_listing(
         trusted=frozenset(trusted),
         updatable=frozenset(updatable),
         unreadable=frozenset(unreadable),
+        reaches=reaches,
     )
 
 

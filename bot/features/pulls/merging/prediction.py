@@ -1,10 +1,10 @@
 """Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.basics.vocabulary import Index, IssueId, RepoId
+from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
 from bot.features.pulls.merging.candidate import WAIT, MergeCandidate
 from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.dependencies import map_dependents
@@ -25,6 +25,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.branch_readings import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
@@ -92,7 +93,13 @@ async def fetch_prediction(
     for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
-    return MergePrediction(tuple(listing.pulls), listing.left_out, _list_held_pulls(merge, unsure), asked_github=True)
+    return MergePrediction(
+        tuple(listing.pulls),
+        listing.left_out,
+        _list_held_pulls(merge, unsure),
+        asked_github=True,
+        reaches=tuple(listing.reaches.items()),
+    )
 
 
 async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
@@ -155,9 +162,15 @@ def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[Is
     return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
 
 
-def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
-    """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read."""
+def pin_stored_pulls(
+    listed: Sequence[IssueId], audience: Audience, reaches: Iterable[tuple[IssueId, ChangeReach]] = ()
+) -> tuple[PinnedPull, ...]:
+    """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read.
+
+    The ``reaches`` of a prediction are newer than the stored ones.
+    """
     state = audience.state
+    predicted = dict(reaches)
     dependents = map_dependents(listed, audience)
     stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
     branches = BRANCHES.of(state)
@@ -166,6 +179,7 @@ def pin_stored_pulls(listed: Sequence[IssueId], audience: Audience) -> tuple[Pin
         replace(
             pinned,
             may_update=False,
+            reach=predicted.get(pinned.pull) or get_change_reach(pinned.pull, pinned.head, state),
             is_for_side_branch=pinned.pull in branches and bool(branches[pinned.pull].base),
             test_plan=preview_merge_test(pinned.pull, pinned.head, state),
         )

@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import ChangeReach, IssueId
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 
 
@@ -56,6 +56,8 @@ class MergePrediction:
     held: tuple[HeldPull, ...]
     """Those of them that would wait or stop. For a single pull request, also those around it."""
     asked_github: bool = False
+    reaches: tuple[tuple[IssueId, ChangeReach], ...] = ()
+    """Whom each listed pull request can reach at the head commit that GitHub showed, if it was asked."""
 
     def will_stop(self, pull: IssueId) -> bool:
         return any(held.pull == pull and held.stage is not MergeStage.WAITING for held in self.held)

@@ -9,27 +9,38 @@ from bot.features.pulls.merging.candidate import MergeCandidate
 from bot.features.pulls.merging.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_checks
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues
 from bot.features.pulls.merging.later_words import has_unread_command, judge_unread_words
-from bot.features.pulls.merging.remote_repository import RemoteRepository, fetch_pull, find_remote_repository
+from bot.features.pulls.merging.outside.reach import fetch_change_reach, list_pulls_to_compare
+from bot.features.pulls.merging.remote_repository import (
+    MergeablePull,
+    RemoteRepository,
+    fetch_pull,
+    find_remote_repository,
+)
 from bot.features.pulls.merging.tested import judge_merge_test
 from bot.github import ci
 from bot.github.objects import to_actor
 from bot.github.read_round import Reader, ReadRound
+from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import Landing
 from bot.state.model import State
 
 
 async def read_ahead_for_listing(
-    pulls: Sequence[IssueId], state: State, reads: ReadRound, *, with_findings: bool = True
+    pulls: Sequence[IssueId], audience: Audience, reads: ReadRound, *, with_findings: bool = True
 ) -> None:
     """Fetch what is needed to list ``pulls``."""
+    state = audience.state
     await reads.read_ahead([partial(fetch_pull, pull, state, reads) for pull in pulls])
     readers: list[Reader] = []
+    open_pulls: dict[IssueId, MergeablePull] = {}
     for pull in pulls:
         remote = find_remote_repository(pull.repo, state, reads)
         try:
             remote_pull = await fetch_pull(pull, state, reads)
         except Outage:
             continue
+        if remote_pull and remote_pull.state == "open":
+            open_pulls[pull] = remote_pull
         if remote and remote_pull:
             readers += (
                 partial(remote.may_write, to_actor(remote_pull.user)),
@@ -38,6 +49,8 @@ async def read_ahead_for_listing(
             )
         if remote and remote_pull and with_findings:
             readers.append(partial(has_unread_command, pull, remote, state, FOREVER))
+    for pull in list_pulls_to_compare(open_pulls, audience):
+        readers.append(partial(fetch_change_reach, pull, open_pulls[pull], state, reads))
     await reads.read_ahead(readers)
 
 

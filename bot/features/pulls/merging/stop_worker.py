@@ -86,7 +86,7 @@ class StopWatcher(FeatureWorker):
         state = context.state
         audience = Audience(state, context.words, context.pages, None, context.now)
         reads = ReadRound(context.send, context.scheduler.run_concurrently)
-        listing = await fetch_merge_listing(item, audience, reads)
+        listing = await fetch_merge_listing(item, audience, reads, compares_files=False)
         if any(shown.mergeable is None for shown in listing.pulls.values()):
             return  # GitHub has yet to look for conflicts.
         prediction = await fetch_prediction(item, listing, audience, reads, requester=request.by, waivers=Waivers())

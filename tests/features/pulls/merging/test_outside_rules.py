@@ -14,7 +14,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
 from bot.record.policy import Agent
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.merge_tests import (
     USER_TESTS,
     MergedFiles,
@@ -167,7 +166,6 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
         ("all-users", pin(), {"app", "site", "other"}),
         ("checkouts", pin(), {"other"}),
         ("no-user", pin(), set()),
-        ("no-user", replace(pin(), head=NEW), {"app", "site", "other"}),
         ("no-user", pin(pins=(LibraryPin(SITE.repo, "uv", "site", PinKind.COMMIT),)), {"app", "site", "other"}),
     ],
 )
@@ -175,7 +173,7 @@ def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach
     desk = make_desk()
     add_use(desk, SITE, APP)
     add_use(desk, OTHER, LIB, follows=False)  # A submodule.
-    desk.put(BRANCH_READINGS, LIB, BranchReading(HEAD, reach=ChangeReach(reach)))
+    pinned = replace(pinned, reach=ChangeReach(reach))
 
     (listed,) = add_outside_users([pinned], desk.state, lambda _: True, (OFFER,))
 

@@ -25,6 +25,10 @@ from tests.features.pulls.merging.pages_harness import locate
 
 pytestmark = [pytest.mark.slow]
 
+BY_HAND = "DevTools#901"
+FOLLOWER_WORDS = "first tests"
+UNREAD_WORDS = "has not read the manifests"
+
 
 class UserDesk(MergeHarness):
     """A merge harness in which ``user`` follows the first repository, and only it has a test command."""
@@ -158,3 +162,71 @@ def test_list_and_review_name_a_follower_only_if_the_agent_changed_the_package(p
         earlier = ShownPull(row.item, row.head, row.base, row.tester, gap="")
         with pytest.raises(UserMistake, match="has changed since it was listed"):
             night.run(night.request(OPERATOR_GRANT, RequestMerge(night.plan, (earlier,))))
+
+
+def open_pull_by_hand(desk, path):
+    desk.act(acts.OpenPull("anna", RepoName("gerivdb", "DevTools"), "Tidy up", "", 901, {path: "1"}))
+    desk.end_checks(BY_HAND)
+    desk.settle()
+
+
+def read_views(desk):
+    """Return the warnings of the terminal's list, the review's page, and the reply to ``/ecos plan``."""
+    warnings = " ".join(row.note for row in desk.ask(ListMerge(BY_HAND)).warnings)
+    desk.comment_and_settle("anna", BY_HAND, "/ecos plan")
+    return warnings, Visitor(desk, "anna").html("/review/gerivdb/DevTools/901"), desk.read_last_comment(BY_HAND)
+
+
+def make_desk_with_doubt(words):
+    """Return a desk on which a change of the first repository's package is listed with ``words``."""
+    if words == FOLLOWER_WORDS:
+        return UserDesk("Extension")
+    desk = MergeHarness()
+    desk.act(acts.WriteFile("anna", RepoName("gerivdb", "DevTools"), "pyproject.toml", '[project]\nname = "tools"'))
+    unread = RepoName("gerivdb", "Extension")  # It is archived for as long as ecos reads manifests.
+    desk.act(acts.ArchiveRepository("anna", unread))
+    desk.settle()
+    for reads_manifests in (True, False):
+        desk.course = replace(desk.course, limits=replace(desk.course.limits, finds_plan_files=reads_manifests))
+        desk.crash_and_restart()
+        desk.settle()
+    desk.act(acts.UnarchiveRepository("anna", unread))
+    return desk
+
+
+@pytest.mark.parametrize("words", [FOLLOWER_WORDS, UNREAD_WORDS])
+def test_pull_of_a_person_that_reaches_no_user_merges_without_a_warning(words):
+    desk = make_desk_with_doubt(words)
+    open_pull_by_hand(desk, ".github/dependabot.yml")
+
+    assert [words in view for view in read_views(desk)] == [False] * 3
+    desk.comment_and_settle("anna", BY_HAND, "/ecos merge")
+
+    assert (words in desk.read_thread(BY_HAND), desk.list_merged()) == (False, [BY_HAND])
+
+
+@pytest.mark.parametrize("words", [FOLLOWER_WORDS, UNREAD_WORDS])
+def test_second_commit_that_changes_code_brings_the_warning_back(words):
+    desk = make_desk_with_doubt(words)
+    open_pull_by_hand(desk, "tests/test_vat.py")
+    assert [words in view for view in read_views(desk)] == [False] * 3
+
+    desk.do(acts.Push, BY_HAND, {"vat.py": "2"})
+    desk.end_checks(BY_HAND)
+    desk.settle()
+
+    assert [words in view for view in read_views(desk)] == [True] * 3
+    desk.comment_and_settle("anna", BY_HAND, "/ecos merge")
+    assert desk.read_thread(BY_HAND).count(words) == 2
+
+
+def test_request_skips_the_test_of_a_follower_only_if_its_list_did():
+    desk = UserDesk("Extension")
+    open_pull_by_hand(desk, "README.md")
+    (shown,) = desk.list_shown(BY_HAND)
+
+    with pytest.raises(UserMistake, match="has changed since it was listed"):
+        desk.ask(RequestMerge(BY_HAND, (replace(shown, gap=""),)))  # As listed while GitHub showed no files.
+    desk.merge(BY_HAND)
+
+    assert desk.list_merged() == [BY_HAND]

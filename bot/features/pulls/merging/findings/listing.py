@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.listing import judge_completion
@@ -59,13 +59,15 @@ def foresee_scope(
 ) -> MergeScope:
     """Return what a bare request to merge ``item`` would cover, from what ecos has read and from ``observed``."""
     missing, _ = judge_completion(item, prediction.listed, prediction.left_out, audience)
-    return MergeScope(pin_known_pulls(prediction.listed, audience), (*observed, *missing), comments)
+    return MergeScope(pin_known_pulls(prediction.listed, audience, prediction.reaches), (*observed, *missing), comments)
 
 
-def pin_known_pulls(listed: Iterable[IssueId], audience: Audience) -> tuple[PinnedPull, ...]:
+def pin_known_pulls(
+    listed: Iterable[IssueId], audience: Audience, reaches: Iterable[tuple[IssueId, ChangeReach]] = ()
+) -> tuple[PinnedPull, ...]:
     """Return ``listed`` as a bare request would have them. GitHub may list one that ecos has not read yet."""
     known = [pull for pull in listed if pull in audience.state.items and audience.can_see_item(pull)]
-    return pin_stored_pulls(known, audience)
+    return pin_stored_pulls(known, audience, reaches)
 
 
 def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
@@ -212,9 +214,8 @@ def _list_new_sources(pulls: Iterable[PinnedPull]) -> Iterator[Finding]:
 
 def _list_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> Iterator[Finding]:
     libraries = [pinned for pinned in pulls if not pinned.is_for_side_branch]
-    unread = map_unread_repos([pinned.pull for pinned in libraries], audience)
+    unread_by_pull = map_unread_repos([pinned.pull for pinned in libraries], audience)
     for pinned in libraries:
-        if pinned.pull in unread or has_users_to_name(pinned, audience):
-            yield UsersFinding(
-                FindingKind.OUTSIDE_USERS, pinned.pull, library=pinned, unread=tuple(unread.get(pinned.pull, ()))
-            )
+        unread = unread_by_pull.get(pinned.pull, ()) if pinned.reach is ChangeReach.ALL_USERS else ()
+        if unread or has_users_to_name(pinned, audience):
+            yield UsersFinding(FindingKind.OUTSIDE_USERS, pinned.pull, library=pinned, unread=tuple(unread))

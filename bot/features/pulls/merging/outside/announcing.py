@@ -7,7 +7,6 @@ from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.testers import describe_test_job, is_offer_for_job
 from bot.orchestrator.jobs.job import Job, TestedCommands
 from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
-from bot.state.feature_tables.branch_readings import get_change_reach
 from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_tests_of_user
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull, UntestedReason
 from bot.state.feature_tables.uses import list_uses
@@ -46,12 +45,12 @@ def add_outside_users(
         adapted = {pull.repo for own in pulls if own.pull.repo == pinned.pull.repo for pull in own.dependents}
         covered = inside - (followers - adapted)
         # The commit that moves its pins will change a manifest.
-        reach = ChangeReach.ALL_USERS if pinned.pins else get_change_reach(pinned.pull, pinned.head, state)
+        reach = ChangeReach.ALL_USERS if pinned.pins else pinned.reach
         reached_uses = select_reached_uses(pinned.pull.repo, reach, uses)
         reached = list_outside_users(pinned.pull.repo, covered, reached_uses, state)
         users = tuple(describe_follower(repo, pinned) if repo in followers else OutsideUser(repo) for repo in reached)
         spares_followers = any(map(is_named, followers.difference(covered, reached))) and reached_uses != uses
-        return replace(pinned, outside_users=users, spares_followers=spares_followers)
+        return replace(pinned, reach=reach, outside_users=users, spares_followers=spares_followers)
 
     return tuple(pinned if pinned.is_for_side_branch else add_users(pinned) for pinned in pulls)
 

@@ -273,7 +273,7 @@ async def request_merge(
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
     reads = _start_round(send)
-    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), state, reads, with_findings=False)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience, reads, with_findings=False)
     listing = await read_without_failing_repos(
         item, audience, reads, lambda unreadable: fetch_merge_listing(item, audience, reads, unreadable=unreadable)
     )
@@ -356,7 +356,7 @@ async def fetch_judged_listing(
 ) -> JudgedListing:
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
     reads = _start_round(send)
-    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience.state, reads)
+    await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience, reads)
 
     async def read(unreadable: Collection[RepoId]) -> JudgedListing:
         listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
