@@ -43,22 +43,22 @@ DESCRIPTIONS = {
         you change them, and creates the master issue. Without a planner, each repository gets the sentence.
     """,
     "approve": """
-        Accept a draft, which is a proposal of ecos that waits for a person.
+        Accept a proposal of ecos that waits for a person.
 
-        If the draft is a split, ecos files its issues. Any other draft is written into the description of its
-        issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open.
+        If it proposes issues, ecos files them. Any other proposal is written into the description of its
+        issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one proposal is open.
 
-        For a split, it first shows the agent, its limits and test commands, and what would stop the work or the
+        For issues, it first shows the agent, its limits and test commands, and what would stop the work or the
         merge. On a terminal, it also tests the default branches, and asks whether the issues run together.
     """,
     "reject": """
-        Discard a draft, which is a proposal of ecos that waits for a person.
+        Discard a proposal of ecos that waits for a person.
 
-        DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open. You can add a
+        DRAFT is the id that `ecos drafts` shows. You can leave it out if only one proposal is open. You can add a
         REASON in your own words.
     """,
     "drafts": """
-        List the drafts that await approval, each with its id. Also list the sections of issues that ecos keeps
+        List the proposals that await approval, each with its id. Also list the sections of issues that ecos keeps
         up to date.
     """,
     "stop": """

@@ -65,7 +65,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
                 "cards.md --repository api",
             ),
         ),
-        Entry("approve", "Accept a proposal, such as a split", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)),
+        Entry("approve", "Accept a proposal, such as a plan's issues", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)),
         Entry(
             "ready",
             "List the issues that can start now",

@@ -170,7 +170,7 @@ async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     """Record that the operator wants agents to work on an issue, or on the issues of a plan. It starts no process."""
     assert viewer.user is not None
     if not viewer.operates:
-        raise Forbidden(message("Only the operator may start agents."))
+        raise Forbidden(message("Only the person who runs ecos may start agents."))
     item = await authorize_form_item(viewer, request)
     parts = request.parts
     if is_plan(item, viewer.audience.work):
@@ -281,9 +281,9 @@ CONFIRMATIONS = {
     "/actions/send-comments": message("The agent gets the comments with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
-    "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
+    "/actions/approve": message("The proposal is approved. ecos now applies it on GitHub."),
     "/actions/close-plan": message("The plan is closed on GitHub."),
-    "/actions/reject": message("The draft is rejected."),
+    "/actions/reject": message("The proposal is rejected."),
     "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),
 }

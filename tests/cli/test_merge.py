@@ -115,4 +115,4 @@ async def test_merge_command_asks_whether_to_wait_for_a_release(tmp_path, monkey
             await merging
             assert MERGE_REQUESTS.of(replica.bot.state)[pull].pulls[0].awaits_pins
     printed = capfd.readouterr().out
-    assert printed.index("this pin stays") < printed.index("will wait until you release")
+    assert printed.index("that version stays") < printed.index("will wait until you release")

@@ -26,7 +26,7 @@ MODEL = "http://localhost:4000/v1 house"
 
 @pytest.mark.parametrize("name", ["ECOS_IN_RUN", "ECOS_TOKEN", "ECOS_URL"])
 def test_ecos_up_is_refused_for_agents_and_remote_clients(name, tmp_path):
-    with pytest.raises(Misconfigured, match="is for the operator"):
+    with pytest.raises(Misconfigured, match="`ecos up` is for"):
         choose_data_folder({"HOME": str(tmp_path), "ECOS_DATA_DIR": str(tmp_path), name: "1"})
 
 

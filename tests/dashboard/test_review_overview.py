@@ -119,7 +119,7 @@ def test_conflict_is_an_obstacle():
     night.act(acts.WriteFile("anna", parse_issue_name(night.plan).repo, "a.py", "theirs"))
     night.settle()
     assert read_outlook(night)["answer"] == "no"
-    assert "has a conflict with its base." in read_first_screen(night)
+    assert "has a conflict with its base branch." in read_first_screen(night)
 
 
 @pytest.mark.long
@@ -209,7 +209,7 @@ def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     night.do_next_issue((pins.SiblingCommit(library.repo, target, package, (library.number,)),))
     steps = read_first_screen(night).partition("What Merge will do")[2]
     assert "shop-api" in steps
-    assert "Moved pins" not in steps
+    assert "Updated versions" not in steps
 
     night.finish(acts.MergePull, API)
     night.comment_and_settle("anna", night.plan, "/ecos merge")

@@ -139,7 +139,7 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
     assert night.list_verdicts() == ["nothing found"]
     for shown, more in ((printed, 10), (page, 10), (night.description, 50)):
         assert all(words in shown for words in ("test_vat", "test_tax", "test_clock", f"and {more} more"))
-        assert "apart from failures that the base has too" in shown
+        assert "apart from failures that the base branch has too" in shown
     assert "<b>test_vat" not in page + MarkdownIt().render(night.description)
     assert "✓ Tests passed" not in page
 
@@ -160,10 +160,12 @@ def test_only_the_command_with_old_failures_is_qualified_and_a_caveat_of_the_run
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
     for shown in (printed, page, night.description):
-        passed, _, excused = shown.partition("command passed")[2].partition("apart from failures that the base has")
+        passed, _, excused = shown.partition("command passed")[2].partition(
+            "apart from failures that the base branch has"
+        )
         assert ("mypy" in passed, "pytest" in passed, "pytest" in excused) == (True, False, True)
     for shown in (printed, page, night.description):
-        assert shown.count("another command checked nothing") == 1
+        assert shown.count("another command already fails") == 1
 
 
 @pytest.mark.slow
@@ -178,7 +180,7 @@ def test_terminal_names_a_command_that_will_check_nothing_in_the_merge(capsys):
 
     show_review(to_plain(night.read_review()))
 
-    assert "make lint checked nothing" in capsys.readouterr().out
+    assert "make lint says nothing about this work" in capsys.readouterr().out
 
 
 def test_ignored_failures_are_named_and_warned_of_until_a_repair():

@@ -39,16 +39,16 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
         life.box.touched()
         await wait_until_bot_idle(life, replica)
-        assert "No drafts await approval" in await run_cli_and_settle(life, replica, "drafts")
+        assert "No proposals await approval" in await run_cli_and_settle(life, replica, "drafts")
         drafted = await run_cli_and_settle(life, replica, *DOCS, "--auto-update")
-        assert "posted as a proposal in" in drafted.splitlines()[0]
+        assert "it will be posted in" in drafted.splitlines()[0]
         assert "A theory of everything" in drafted
         told = re.search(r"`([0-9a-f]{8})` for .*awaits 👍", await run_cli_and_settle(life, replica, "drafts"))
         assert told
         assert f"`ecos approve {told[1]}`" in drafted
         assert re.search(r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string)
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
-        assert (code, "no such open draft" in out) == (1, True)
+        assert (code, "no such open proposal" in out) == (1, True)
 
         assert "Approved" in await run_cli_and_settle(life, replica, "approve", told[1])
         section = find_section(body(life), "link-theory")
@@ -59,16 +59,16 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         assert "is kept up to date for" in await run_cli_and_settle(life, replica, "drafts")
 
         assert "no longer kept up to date" in await run_cli_and_settle(life, replica, *DOCS, "--stop")
-        assert "posted as a proposal in" in await run_cli_and_settle(life, replica, *DOCS)
+        assert "it will be posted in" in await run_cli_and_settle(life, replica, *DOCS)
         assert "was discarded" in await run_cli_and_settle(life, replica, "reject")
-        assert "No drafts await approval" in await run_cli_and_settle(life, replica, "drafts")
+        assert "No proposals await approval" in await run_cli_and_settle(life, replica, "drafts")
         assert find_section(body(life), "link-theory") == section, "what stands stays"
 
         await run_cli_and_settle(life, replica, "docs", "--summary", "--issue", "WAZAA#29")
         await run_cli_and_settle(life, replica, "approve")
         assert "This issue is **open** (0 of 2 done)" in body(life)
         changelog = ("docs", "--changelog", "--issue", "WAZAA#29", "--since")
-        assert "posted as a proposal in" in await run_cli_and_settle(life, replica, *changelog, "7d")
+        assert "it will be posted in" in await run_cli_and_settle(life, replica, *changelog, "7d")
         code, out, err = await ecos(life.environment, *changelog, "soon")
         assert (code != 0, "YYYY-MM-DD" in out + err) == (True, True)
 
@@ -113,7 +113,7 @@ async def test_cli_can_propose_approve_and_undo_a_split(tmp_path: Path, observer
         (new,) = {*life.world.store.issues} - before
         assert life.world.store.issues[new].title == "A theory of everything"
         assert "approved draft" in await run_cli_and_settle(life, replica, "why", draft[1])
-        assert "from the split of" in await run_cli_and_settle(life, replica, "why", f"WAZAA#{new.number}")
+        assert "comes from proposal" in await run_cli_and_settle(life, replica, "why", f"WAZAA#{new.number}")
         await run_cli_and_settle(life, replica, "track", "WAZAA#29")
         assert "Nothing to propose" in await run_cli_and_settle(life, replica, "split", "WAZAA#29")
         code, out, _ = await ecos(life.environment, "split")

@@ -117,7 +117,7 @@ def confirm_test_proposals(proposals: ProposedTests, environment: Mapping[str, s
         print_safe_text(f"They come after the commands that you have accepted for {', '.join(known)}.")
     print_safe_text(
         "With fixed commands of the same tools, ecos also links unmerged libraries for these tests, "
-        "and moves their pins after a merge."
+        "and updates their required versions after a merge."
     )
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False

@@ -36,7 +36,7 @@ _NOT_APPROVED = "Nothing was approved. The proposal stays open for another `ecos
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
-    help="Collect the work of a split in one pull request for each repository, or not. "
+    help="Collect the work of the proposed issues in one pull request for each repository, or not. "
     "Without this option, a terminal asks, and a script follows `run_together` of the policy.",
 )
 
@@ -73,7 +73,7 @@ def approve_draft(
     split = _find_split(environment, words)
     if split is None and together is not None:
         raise UserMistake(
-            "Nothing was approved: --together and --no-together need one proposed split. "
+            "Nothing was approved: --together and --no-together need one proposal of issues. "
             "Name it by the id that `ecos drafts` shows."
         )
     if split is None:

@@ -117,7 +117,7 @@ def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
     if not job.setup_commands:
         yield "    (no command is needed)"
     for row in set_up.surroundings.stand_ins:
-        yield f"    (../{row.sibling.name} stands in for the pinned {row.pin.package})"
+        yield f"    (../{row.sibling.name} is used in place of the required version of {row.pin.package})"
 
 
 async def _run_set_ups(checkout: PlanCheckout) -> None:

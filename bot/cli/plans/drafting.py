@@ -133,7 +133,7 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
             environment, profile, draft, lambda: _find_decision(environment, make_report_cause(DraftId(draft)))
         )
     else:
-        print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
+        print_safe_text("Waiting for the proposal. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
     if (report := _wait_for_draft_report(environment, draft, needs_worker=True)) is None:
         no_worker_message = "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
@@ -177,7 +177,7 @@ def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandRepl
         return _add_install_command(report.trouble, reply)
     paragraphs = []
     if report.body and report.fault and (reason := explain_crew_fault(report.fault)) not in reply.get("text", ""):
-        paragraphs.append(f"This draft was made without the model, because {reason}.")
+        paragraphs.append(f"This proposal was made without the model, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
     return {**reply, "message": "\n\n".join((*paragraphs, reply["message"]))}
@@ -247,7 +247,7 @@ def _wait_for_draft_report(
             fetch_readiness_checks(environment)
         except Outage as outage:
             raise Outage(
-                f"the bot has stopped before draft {draft} was written. Start it, and repeat this command ({outage})"
+                f"the bot has stopped before proposal {draft} was written. Start it, and repeat this command ({outage})"
             ) from None
         if needs_worker:
             jobs = call_as_operator(operator_environment, LIST_JOBS, Nothing())
@@ -317,7 +317,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
     report, _ = _wait_for_draft_report(environment, draft) or (None, None)
     if not isinstance(report, BibliographyPapersChecked):
-        raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
+        raise Outage(f"proposal {draft} has no result: `ecos why {draft}` tells more")
     with open_ledger_reader(environment) as history:
         text = (report.body and history.get_text(report.body)) or ""
     message = _describe_outcome(report.outcome, draft)

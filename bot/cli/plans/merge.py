@@ -81,12 +81,12 @@ MERGING_OFF_NOTICE = (
     "releases",
     metavar="LIBRARY=VERSION",
     multiple=True,
-    help="Move the pins of this library to this version, in place of one that a tag names.",
+    help="Require this version of the library, in place of one that a tag names.",
 )
 @click.option(
     "--wait-for-pins",
     is_flag=True,
-    help="Wait for your release of a library, or your own move of a pin, even if the tests pass with the old pin.",
+    help="Wait until you release a library or update its required version, even if the tests pass with the old one.",
 )
 @click.option("--cancel", is_flag=True, help="Cancel the request for the pull requests that are not merged yet.")
 @json_option()
@@ -242,7 +242,7 @@ def _choose_to_wait(merge_list: MergeList) -> bool:
     keeping = ", ".join(row.item for row in merge_list.pulls if row.may_keep_pins and not row.will_stop)
     if not (keeping and has_terminal()):
         return False
-    return click.confirm(f"Wait for your release or move, so that no old pin stays in {keeping}?", err=True)
+    return click.confirm(f"Wait for your release or update, so that no old version stays in {keeping}?", err=True)
 
 
 def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:

@@ -233,7 +233,7 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
         address = f"{repository}/pull/{pull.item.number}/commits"
         yield f"  It has commits that no runner tested. Read them: {address}"
     if pull.has_conflict:
-        yield "  It has a conflict with its base."
+        yield "  It has a conflict with its base branch."
 
 
 def _describe_issue(issue: IssueReview) -> Iterator[str]:
@@ -252,8 +252,8 @@ def _describe_issue(issue: IssueReview) -> Iterator[str]:
 def _describe_later_tests(pull: PullReview) -> Iterator[str]:
     for pin_commit in pull.pin_commits:
         moved = ", ".join(f"{pin.package} to {pin.to}" for pin in pin_commit.moved)
-        caveat = " (not tested: the base fails too)" if pin_commit.only_in_workspace else ""
-        yield f"  Commit {pin_commit.commit[:SHORT_SHA_LENGTH]} moves {moved}{caveat}"
+        caveat = " (not tested: the base branch fails too)" if pin_commit.only_in_workspace else ""
+        yield f"  Commit {pin_commit.commit[:SHORT_SHA_LENGTH]} updates {moved}{caveat}"
     head_tested = pull.head_tested
     shown = (row.tested for issue in pull.issues for row in issue.deliveries)
     if pull.head and head_tested and any(tested and tested.siblings != head_tested.siblings for tested in shown):
@@ -266,7 +266,7 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
 def _describe_merge(merge: MergeProgress, name: str) -> str:
     if merge.stage == MergeStage.MERGED:
         return "It is merged. ecos has not read the result yet."
-    by = "the operator" if merge.by == DASHBOARD_OPERATOR.login else f"@{merge.by}"
+    by = "the person who runs ecos" if merge.by == DASHBOARD_OPERATOR.login else f"@{merge.by}"
     if merge.stage == MergeStage.WAITING:
         return f"{by[0].upper()}{by[1:]} asked to merge it: {name} {merge.words}"
     return f"The merge that {by} asked for has stopped: {name} {merge.words}"

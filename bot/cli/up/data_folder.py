@@ -65,11 +65,11 @@ def _require_operator(environment: Mapping[str, str]) -> None:
     address.
     """
     if is_in_agent_run(environment):
-        raise Misconfigured("`ecos up` is for the operator, and not for a program that ecos started")
+        raise Misconfigured("`ecos up` is for you, and not for a program that ecos started")
     for name in ("ECOS_TOKEN", "ECOS_URL"):
         if environment.get(name, "").strip():
             raise Misconfigured(
-                f"{name} is set, and `ecos up` is for the operator of this machine: use a terminal without it"
+                f"{name} is set, and `ecos up` is for the user of this machine: use a terminal without it"
             )
 
 

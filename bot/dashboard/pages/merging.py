@@ -161,7 +161,7 @@ async def _enable_merging(viewer: Viewer, request: Request) -> None:
     """Turn merging on in the policy file, and wait briefly until the bot has read the change."""
     parts = request.parts
     if parts.policy_file is None or not _may_enable_merging(viewer, request):
-        raise Forbidden(message("Only the operator may turn merging on."))
+        raise Forbidden(message("Only the person who runs ecos may turn merging on."))
     try:
         turn_on_merging(parts.policy_file)
     except Misconfigured as error:

@@ -18,7 +18,7 @@ from bot.record.draft import CrewFault, DraftPurpose
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 
-NOT_OPEN_MESSAGE = message("This draft is not open, or you may not see it.")
+NOT_OPEN_MESSAGE = message("This proposal is not open, or you may not see it.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ async def build_ended_page(
             ended = replace(ended, error=message("No proposal was written."), fault=fault)
         if report.body is None:
             ended = replace(ended, wish=_read_wish(name, parts))
-    return FormPage("proposal/ended.html", message("Draft"), ended, 404)
+    return FormPage("proposal/ended.html", message("Proposal"), ended, 404)
 
 
 def _read_wish(name: DraftId, parts: BotParts) -> str:

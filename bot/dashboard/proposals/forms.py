@@ -50,7 +50,7 @@ from bot.system.tasks import wait_for
 _CHANGED_MESSAGE = message(
     "This has changed since you loaded the page. What you typed is kept below, and is not saved yet. Read it again."
 )
-_ENDED_MESSAGE = message("This has changed since you loaded the page: the draft is no longer open.")
+_ENDED_MESSAGE = message("This has changed since you loaded the page: the proposal is no longer open.")
 _OUTAGE_MESSAGE = message(
     "GitHub or a part of ecos does not answer, so this is not confirmed. "
     "What you typed is kept below. Try again in a minute."

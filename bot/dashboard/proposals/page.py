@@ -199,6 +199,6 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
 
 
 DRAFT_PAGE = Page(
-    "/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live_while=lambda page: page.writing is not None
+    "/drafts/{draft}", message("Proposal"), "draft.html", _show_draft, live_while=lambda page: page.writing is not None
 )
 PAGES = (DRAFT_PAGE,)

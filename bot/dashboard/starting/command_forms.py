@@ -11,7 +11,7 @@ from bot.preflight.texts import CommandsRefused
 from bot.runner_api.preflight import CommandChange, CommandLines, CommandSearch, SearchRequest
 
 _VERSION_PREFIX = "commands-version:"
-_ONLY_OPERATOR_MESSAGE = message("Only the operator of ecos up may accept or change test commands.")
+_ONLY_OPERATOR_MESSAGE = message("Only the person who runs ecos up may accept or change test commands.")
 
 
 def format_form_key(profile: str, repository: str) -> str:

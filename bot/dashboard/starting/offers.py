@@ -96,7 +96,7 @@ async def record_together_choice(plan: IssueId, viewer: Viewer, parts: BotParts,
     if together == get_stored_together_choice(plan, parts.state):
         return
     if not await may_start_agents(viewer, plan.repo):
-        raise Forbidden(message("Only the operator may start agents."))
+        raise Forbidden(message("Only the person who runs ecos may start agents."))
     operator = await act_as_operator(parts)
     try:
         await wait_for(set_run_together(parts.calls, operator, plan, viewer.user, together), DECISION_TIMEOUT_SECONDS)

@@ -27,7 +27,7 @@ SPLIT_REFUSAL_TEXTS = {
         "This plan has no open work: all its tasks are done or dropped. Add a task, or untick one."
     ),
     FileRefusalReason.TOO_MANY_ISSUES: message(
-        "This plan would give more issues than one split can file. Group its tasks under headings, or divide it."
+        "This plan would give more issues than one proposal can have. Group its tasks under headings, or divide it."
     ),
     FileRefusalReason.NEEDS_MODEL: message(
         "This file lists no tasks, and a plan in prose needs a language model. "

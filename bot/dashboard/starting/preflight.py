@@ -136,7 +136,7 @@ async def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTe
 async def _show_preflight(viewer: Viewer, request: Request) -> PreflightPage:
     plan = viewer.find_item(**request.path) if request.path else None
     if not viewer.operates:
-        raise Forbidden(message("Only the operator may start agents."))
+        raise Forbidden(message("Only the person who runs ecos may start agents."))
     return {
         "item": viewer.describe_item(plan) if plan else None,
         "preflight": await describe_preflight(viewer, plan, request.parts),

@@ -94,7 +94,7 @@ async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
     is_plan = "no_plan" not in request.form or request.form.get("do") == "plan"
     typed = TypedPlan(request.form.get("text", ""), names, is_plan=is_plan)
     if not (is_plan or viewer.operates):
-        raise Forbidden(message("Only the operator may start agents."))
+        raise Forbidden(message("Only the person who runs ecos may start agents."))
     try:
         # The second click of a double click waits here, and then finds the issue and its draft.
         async with request.parts.get_shared(_create_lock):

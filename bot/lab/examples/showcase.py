@@ -29,7 +29,7 @@ PLAN = Stop(
 )
 GATE = Stop("gate", "A pull request that is held", "Merge FLUENCE#47, which it waits for, and its check passes.")
 DRAFT = Stop(
-    "draft", "A draft to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
+    "draft", "A proposal to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
 )
 DASHBOARD = Stop(
     "dashboard", "The dashboard", "Forecasts for five plans, and agents at work. Sign in as gerivdb for more."

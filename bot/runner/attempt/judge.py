@@ -261,5 +261,7 @@ class WorkJudge:
         if report.proof.broke_off:
             detail += ", although the agent broke off"
         if report.only_in_workspace:
-            detail += ". It was tested only in the agent's workspace, since the base fails in a fresh checkout too"
+            detail += (
+                ". It was tested only in the agent's workspace, since the base branch fails in a fresh checkout too"
+            )
         return detail

@@ -83,7 +83,7 @@ class BaseBranchWatcher:
         """
         if name not in self._reported_as_untried:
             self._reported_as_untried.add(name)
-            detail = f"{name} still waits, since its base could not be tried: {error}"
+            detail = f"{name} still waits, since its base branch could not be tried: {error}"
             self._parts.report(RunnerEvent(event="notice", detail=self._parts.gather_secrets().mask(detail)))
 
     async def _retry_base_if_due(self, repository: runs.WaitingRepository) -> bool:

@@ -92,7 +92,9 @@ class LocalProfiles:
             self._enrolled.add(profile.name)
 
     def _tell_of_fault(self, jobs: Sequence[WaitingJob], error: Exception) -> None:
-        for words in {f"{job.subject} waits for a runner of {job.profile}: {error}" for job in jobs} - self._told:
+        for words in {
+            f"{job.subject} waits until the profile {job.profile} can run: {error}" for job in jobs
+        } - self._told:
             self._told.add(words)
             self.tell(words)
 

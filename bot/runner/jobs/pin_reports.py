@@ -35,9 +35,9 @@ class PinReporter:
         )
         is_wanted = await self.session.report(report)
         if is_wanted and kept:
-            self._tell_user(f"keeps its old pin of {', '.join(pin.package for pin in kept)}.")
+            self._tell_user(f"keeps its old version of {', '.join(pin.package for pin in kept)}.")
         elif is_wanted and not moved:
-            self._tell_user("gets the merged work of its libraries without a new pin.")
+            self._tell_user("gets the merged work of its libraries without requiring a new version.")
         return is_wanted
 
     async def report_released(self) -> None:
@@ -49,7 +49,7 @@ class PinReporter:
         pins = ", ".join(
             f"{pin.package} to {pin.target[:7] if is_commit_id(pin.target) else pin.target}" for pin in moved
         )
-        self._tell_user(f"has a new commit {commit[:7]}, which moves the pin of {pins}.")
+        self._tell_user(f"has a new commit {commit[:7]}, which updates {pins}.")
 
     async def report_obstacle(
         self,
@@ -79,9 +79,9 @@ class PinReporter:
         elif obstacle == "fails":
             self._tell_user(f"fails its tests with the merged work of its libraries ({logs}).")
         elif command:
-            self._tell_user(f"waits for its pin, since `{command}` fails ({logs}).")
+            self._tell_user(f"waits for its pin, the version that it requires, since `{command}` fails ({logs}).")
         else:
-            self._tell_user(f"waits for you to move its pin ({logs}).")
+            self._tell_user(f"waits for you to update the version that it requires ({logs}).")
 
     def _tell_user(self, words: str) -> None:
         self.session.parts.report(RunnerEvent(event="notice", detail=f"{self.job.pull_request} {words}"))

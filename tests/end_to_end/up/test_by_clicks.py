@@ -231,7 +231,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         laptop.up("--yes", "--adopt", "--agent", AGENT, PYTHONPATH=str(installed)) as up,
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
-        await browser.visit("", ("button", "Track"))
+        await browser.visit("", ("button", "Make it a plan"))
         await browser.visit("", ("button", "Split"))
         await up.says("has a proposal")
         await move_chart_to_app(laptop)
@@ -265,7 +265,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         laptop.up("--yes", "--adopt", "--agent", AGENT) as up,
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
-        await browser.visit("", ("button", "Track"))
+        await browser.visit("", ("button", "Make it a plan"))
         await browser.visit("", ("button", "Split"))
         await up.says("has a proposal")
         await move_chart_to_app(laptop)

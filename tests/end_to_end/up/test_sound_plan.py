@@ -108,5 +108,5 @@ async def test_sound_plan_has_no_warning_in_the_terminal_on_a_page_or_in_its_thr
 
     assert "No obstacle was found" in shown["proposal's thread"]
     assert "2 of 2 ready for review" in shown["/"]
-    assert "moves this pin" in shown["merge"]
+    assert "adds a commit that requires" in shown["merge"]
     assert {place: lines for place, text in shown.items() if (lines := WARNING_PATTERN.findall(text))} == {}

@@ -63,7 +63,7 @@ def test_draft_over_reply_limit_is_announced_and_posted_when_limit_resets() -> N
     harness = busy()
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
-    assert "and drafts come later" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "and proposals come later" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
     harness.wait(HOUR)
 

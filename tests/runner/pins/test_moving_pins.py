@@ -58,7 +58,7 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_minutes(2)
     assert not plan.is_merged(APP_PULL)
     note = (await plan.find_request_row()).note
-    assert "the move of its pins, but no runner is connected" in note
+    assert "the update of its required versions, but no runner is connected" in note
     assert "`ecos merge` on the runner's machine" in note
     assert (await plan.find_request_row()).steps[1].words == "under way"
 
@@ -67,8 +67,8 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
     assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
     note = (await plan.find_request_row()).note
-    assert f"{plan.get_branch().head[:7]}` that moved its pins" in note
-    assert (await plan.find_request_row()).steps[1].words == "moved"
+    assert f"{plan.get_branch().head[:7]}` that updated its required versions" in note
+    assert (await plan.find_request_row()).steps[1].words == "updated"
 
 
 async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(submodule):
@@ -225,7 +225,7 @@ async def test_person_is_asked_for_a_release_and_failed_ci_starts_no_repair_mean
     assert await plan.run_once() == []
 
     assert read_app_file(plan, "version") == "1.1.0"
-    assert plan.list_app_subjects() == ["Show the half", "Move the pin: api 1.1.0"]
+    assert plan.list_app_subjects() == ["Show the half", "Update the required version: api 1.1.0"]
     fail_ci(plan)
     await plan.run_once(daily_attempts=3)
     assert len(plan.read_prompts()) == 2

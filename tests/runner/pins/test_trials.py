@@ -30,12 +30,12 @@ async def test_pin_that_no_test_needs_moves_and_a_file_with_the_old_one_is_named
     old = plan.run_git("api", "rev-parse", "main")
     plan.lab.scripts.set(APP_ISSUE, Step(write={**UNTESTED_USE, "Dockerfile": f"ARG API={old}\n", "NEWS": old}))
     await plan.run_once()
-    assert "The old pin will remain in Dockerfile, which" in (await plan.run_command("plan", PLAN)).replace("`", "")
+    assert "The old version will remain in Dockerfile, which" in (await plan.run_command("plan", PLAN)).replace("`", "")
 
     await merge(plan)
 
     assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main") != old
-    assert "web still names the old pin in `Dockerfile`" in plan.lab.comments(PLAN)[-1]
+    assert "web still names the old version in `Dockerfile`" in plan.lab.comments(PLAN)[-1]
 
 
 async def test_move_that_cannot_be_resolved_holds_the_library_until_an_agent_has_repaired_it(plan):
@@ -74,7 +74,7 @@ async def test_pin_that_the_profile_keeps_is_named_first_and_stays_unless_the_pe
 
     assert "web keeps the old api" in listed.pulls[1].pins
     assert plan.is_merged(APP_PULL) is not waits
-    assert ("move its pin" if waits else "still has the old") in await plan.run_command("brief")
+    assert ("update the version of" if waits else "still has the old") in await plan.run_command("brief")
 
 
 @pytest.mark.long

@@ -58,10 +58,12 @@ async def run_job(session: JobSession) -> None:
 
 def _describe_outcome(report: ReportMergeTest) -> str:
     if report.trial and report.trial.has_failed:
-        return "fails once its pins have moved"
+        return "fails once its pins have moved, that is, with the new versions of its libraries"
     if report.unchecked_commands:
-        return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base too"
-    return "breaks no test that passes on its base" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
+        return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
+    return (
+        "breaks no test that passes on its base branch" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
+    )
 
 
 class _MergeTestRun:

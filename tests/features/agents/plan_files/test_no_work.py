@@ -76,7 +76,7 @@ def test_master_issue_is_closed_only_if_the_planner_finds_all_done(kind):
 
     replies = "".join(harness.list_reply_texts(f"Vault#{master.at.number}"))
     assert master.open is (kind is not LeftOutKind.DONE)
-    assert ("ecos closes this master issue" in replies) is not master.open
+    assert ("it closes this master issue" in replies) is not master.open
 
 
 def test_master_issue_stays_open_if_the_file_that_does_the_work_is_invented():
@@ -101,5 +101,5 @@ def test_preview_and_limit_count_a_manual_step_as_an_issue_of_its_own():
     phase = "## Phase {0}\n\n- [ ] Vault: Store card {0}\n- [ ] Sign contract {0} (manual)\n\n"
     many = "".join(map(phase.format, range(1, MAX_PROPOSED_ISSUES // 2 + 2)))
 
-    assert "more issues than one split" in anna.post(TYPED_PLAN_ROUTE, text=f"# Cards in Vault\n\n{many}").text
+    assert "more issues than one proposal" in anna.post(TYPED_PLAN_ROUTE, text=f"# Cards in Vault\n\n{many}").text
     assert "becomes one issue" in anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text

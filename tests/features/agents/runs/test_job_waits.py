@@ -82,7 +82,7 @@ def test_note_names_the_missing_grant_of_the_only_connected_runner():
 
     assert [(job.subject, job.own_obstacle) for job in answer.waiting] == [(f"gerivdb/{PULL}", "not-granted")]
     note = harness.ask(ListMerge(harness.plan)).request[0].note
-    assert "the connected runner of `other` has a token that was made without `--jobs`" in note
+    assert "the connected runner (the program that starts `other`) has a token that was made without `--jobs`" in note
 
 
 def test_wait_shows_once_in_the_thread_where_the_merge_was_asked_for():

@@ -18,7 +18,7 @@ from tests.features.agents.runs.waits_harness import read_brief
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, read_stage, view
 
 pytestmark = pytest.mark.slow
-UNTRIED = "No runner has tried to move the pins"
+UNTRIED = "No runner has tried to update the required versions"
 
 
 @pytest.fixture

@@ -84,7 +84,7 @@ def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on
         "  test   pytest: 251 pass, 2 fail already",
         "    - a",
         "    - b",
-        "  test   lint: fails already, and names no test, so it checks nothing",
+        "  test   lint: fails already, and does not show which tests fail, so it cannot reveal a new failure",
         "    | bad ***",
         "    | --- it exited with code 1",
         "  test   build: passes",

@@ -98,7 +98,7 @@ def test_why_command_names_who_requested_and_approved_a_section() -> None:
     assert "Why [WAZAA" in told, "and its links as ever"
     words = "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
     assert f"{words}, kept up to date for anna." in told
-    assert "Draft `" not in told
+    assert "Proposal `" not in told
 
 
 def test_why_command_omits_a_section_that_cites_a_private_repository() -> None:
@@ -134,7 +134,7 @@ def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
 
     harness.comment("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
     harness.run_until_idle()
-    assert "posted as a proposal in" in harness.list_reply_texts("FLUENCE#20")[-1]
+    assert "it will be posted in" in harness.list_reply_texts("FLUENCE#20")[-1]
     assert len(list_plan_proposals(harness)) == 1
 
 
@@ -298,7 +298,7 @@ def test_new_draft_replaces_the_open_draft() -> None:
     assert first not in OPEN_DRAFTS.of(harness.state)
     harness.comment("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.run_until_idle()
-    assert "no such open draft" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "no such open proposal" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
 def test_unanswered_draft_expires() -> None:
@@ -484,7 +484,7 @@ def test_reject_command_discards_the_draft() -> None:
     assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.comment("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.run_until_idle()
-    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
+    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open proposal") == 1, "one sentence for both"
 
 
 @pytest.mark.guard
@@ -494,7 +494,7 @@ def test_unfinished_draft_cannot_be_approved_or_requested_again() -> None:
     harness.wait(60_000)
     harness.comment("anna", "WAZAA#29", f"/ecos approve\n{DOCS}")
     harness.wait(60_000)
-    assert "being drafted already" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "being written already" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.run_until_idle()
     assert len(list_plan_proposals(harness)) == 1
 
@@ -553,7 +553,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
 
     assert "--issue <item>" in operator("t:0", "docs", "--link-theory")
     made = operator("t:1", "docs", "--link-theory", "--issue", "WAZAA#29", "--auto-update")
-    assert "posted as a proposal in WAZAA#29, and kept up to date" in made
+    assert "it will be posted in WAZAA#29, and kept up to date" in made
     (name,) = OPEN_DRAFTS.of(harness.state)
     assert name in operator("t:2", "drafts")
     assert "Approved" in operator("t:3", "approve")

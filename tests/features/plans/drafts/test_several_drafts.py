@@ -27,7 +27,7 @@ def asking(team: Team) -> list[str]:
     ("command", "language", "last_line", "still_open"),
     [
         ("approve", "en", "was approved.", 0),
-        ("reject", "fr", "a été clos sans approbation.", 0),
+        ("reject", "fr", "a été close sans approbation.", 0),
         (SUMMARY, "en", "was closed without approval.", 1),
     ],
 )

@@ -45,7 +45,7 @@ def get_head(desk):
 def test_branch_gets_the_announced_merge_even_if_an_admins_token_could_bypass_the_rule():
     desk = open_pull_behind_base(polls=True)
     [row] = desk.ask(ListMerge(PULL)).pulls
-    assert "merges the base into it" in row.branch_update
+    assert "merges the base branch into it" in row.branch_update
 
     desk.merge(PULL)
 

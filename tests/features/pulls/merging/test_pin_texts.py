@@ -26,7 +26,7 @@ from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, SITE, list
 from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_trial, make_upgrade, store_trial
 
 FATES = {
-    "commit": (make_trial("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that moves this pin to the merged"),
+    "commit": (make_trial("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that requires the merged"),
     "branch": (make_trial("follows"), {}, "no file changes"),
     "kept": (
         make_trial(old_pins_pass=True),
@@ -36,19 +36,23 @@ FATES = {
             "To wait for the new version, merge with"
         ),
     ),
-    "release": (make_trial(old_pins_pass=False), {}, "fail with the old pins. The merge will wait until you release"),
-    "named": (make_trial(old_pins_pass=True), {"release": "2.0"}, "moves this pin to `2.0`"),
-    "unmovable": (make_trial("unmovable", old_pins_pass=True), {}, "cannot move this pin, so it stays"),
-    "by hand": (make_trial("unmovable", old_pins_pass=False), {}, "move the pin by hand"),
+    "release": (
+        make_trial(old_pins_pass=False),
+        {},
+        "fail with the old versions. The merge will wait until you release",
+    ),
+    "named": (make_trial(old_pins_pass=True), {"release": "2.0"}, "requires `2.0`"),
+    "unmovable": (make_trial("unmovable", old_pins_pass=True), {}, "cannot update that version, so it stays"),
+    "by hand": (make_trial("unmovable", old_pins_pass=False), {}, "update the version by hand"),
     "unmovable since": (
         make_trial("moves"),
         {"obstacle": PinObstacle(HEAD, PinStage.FAULT, NOW, (LIB.repo,))},
-        "move the pin by hand",
+        "update the version by hand",
     ),
     "untried": (None, {}, "have not been tried yet"),
     "failed": (PinTrial(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
     "indirect": (PinTrial(), {"is_indirect": True}, "which another library requires"),
-    "indirect in the lock": (make_trial("moves"), {"is_indirect": True}, "moves this pin"),
+    "indirect in the lock": (make_trial("moves"), {"is_indirect": True}, "adds a commit that requires"),
 }
 
 
@@ -130,4 +134,4 @@ def test_end_of_a_merge_names_kept_pins_and_stale_files():
     printed = "\n".join(describe_summary(describe_merge(SITE, MergeListing({}, ()), desk.audience, Language.ENGLISH)))
     for text in (printed, render_comment(desk, MergeFinished(SITE, desk.request.pulls))):
         assert "app still has the old lib (`shop-lib 1.0`)" in text
-        assert "app still names the old pin in `x`" in text
+        assert "app still names the old version in `x`" in text

@@ -155,7 +155,7 @@ def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_
 @pytest.mark.parametrize(
     ("outcome", "unchecked", "words"),
     [
-        ("passed", ("npm run lint (in web)",), "`npm run lint (in web)` checked nothing"),
+        ("passed", ("npm run lint (in web)",), "`npm run lint (in web)` says nothing about this work"),
         ("base-fails", (), "the runner is too old"),
         pytest.param("no-command", (), "the runner had no test command", marks=pytest.mark.long),
     ],
@@ -230,7 +230,7 @@ def test_only_the_promised_profile_can_report_and_only_on_the_current_order():
 def test_list_and_comment_say_who_tests_or_why_nobody_does():
     elsewhere = Agent("elsewhere", repositories=(parse_issue_name(SECOND).repo,))
     desk = RunnerDesk(policy=replace(MERGE_ENABLED_POLICY, agents=(elsewhere,)))
-    assert f"runner of `{PROFILE}`" in desk.read_announcement()
+    assert f"where `{PROFILE}` runs" in desk.read_announcement()
     desk.offer((RepositoryPattern("*/devtools", has_tests=False), *EVERYWHERE))
     assert "no test command" in desk.read_announcement()
     desk.offer(())
@@ -376,7 +376,7 @@ def test_result_of_an_unmoved_commit_counts_only_without_excuses_and_with_the_sa
     request_merge(harness, harness.plan)
 
     assert bool(harness.ask(ListChores()).merge_tests) == is_tested_anew
-    assert ("`make lint` checked nothing" in announcement) == bool(passed.unchecked_commands)
+    assert ("`make lint` says nothing about this work" in announcement) == bool(passed.unchecked_commands)
 
 
 @pytest.mark.parametrize("has_vouched", [True, False])

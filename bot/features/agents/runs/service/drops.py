@@ -22,10 +22,10 @@ from bot.state.views import get_issue_ref
 
 _MESSAGES_BY_STAGE = {
     "closing": "ecos has yet to close {issue} or its pull request. `ecos why '{issue}'` says why.",
-    "due": "The work of {issue} is still in {pull}, which is not merged until a runner of {profile} takes it out.",
+    "due": "The work of {issue} is still in {pull}, which is not merged until ecos takes it out where {profile} runs.",
     "conflict": (
         "The revert of {issue} has conflicts in {pull}, which ecos does not merge until they are resolved. "
-        "A runner of {profile} gives them to an agent."
+        "It gives them to the agent {profile}."
     ),
     "fault": "The revert of {issue} could not be pushed to {pull}. `ecos run logs '{pull}'` says why.",
     "out": "Dropped {issue}.",
@@ -71,7 +71,7 @@ def describe_progress(caller: Caller, request: types.FollowDrop) -> types.DropPr
         return types.DropProgress(stage=stage, message=message, waits_for_runner=True)
     message = _MESSAGES_BY_STAGE[stage]
     if stage == "out" and drop and drop.pull and list_repair_causes(drop.pull, state):
-        message += " {pull} needs a repair, which a runner of {profile} gives to an agent."
+        message += " {pull} needs a repair, which ecos gives to the agent {profile}."
     message = message.format(
         issue=get_issue_ref(state, issue),
         pull=drop and drop.pull and get_issue_ref(state, drop.pull),
