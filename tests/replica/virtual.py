@@ -86,6 +86,8 @@ class SimulationSettings:
     drafting: int = 40
     """The milliseconds that a crew takes for each step, and again for finishing."""
     crew: FakeCrew = draft_without_steps
+    may_have_model: bool = False
+    """Whether ecos takes ``crew`` for a planner with a model, and so asks it about wishes."""
     limits: ReplicaLimits = field(default_factory=ReplicaLimits)
     allowance: Allowance = Allowance()
     """The rate limits that the pacer assumes GitHub to have."""
@@ -277,6 +279,7 @@ class SimulatedProcess:
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
             ports = replace(ports, as_user=token is not None, attributed=attribution.attribute_webhook)
             ports = replace(ports, lookout=attribution.rival_detector, copied_upto=harness.course.copied_upto)
+            ports = replace(ports, may_have_model=harness.course.may_have_model)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.generate_salt, pacer, harness.course.limits)
             self.replica.recover()

@@ -192,12 +192,12 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 
 def _show_merge_list(environment: Mapping[str, str], asked: ListMerge) -> MergeList:
     merge_list = call_as_operator(environment, LIST_OPERATION, asked)
-    for line in _describe_merge_list(merge_list, despite_checks=asked.despite_checks):
+    for line in describe_merge_list(merge_list, despite_checks=asked.despite_checks):
         print_safe_text(line, err=wants_json())
     return merge_list
 
 
-def _describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
+def describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     steps = {row.item: [*_describe_steps(row, despite_checks=despite_checks)] for row in merge_list.pulls}
     is_long = len(steps) > MAX_DETAILED_PULLS
     for position, row in enumerate(merge_list.pulls, 1):

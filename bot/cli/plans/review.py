@@ -1,7 +1,6 @@
 """Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from functools import partial
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import IssueId, Language
@@ -13,6 +12,7 @@ from bot.cli.plans.conversation import format_conversation
 from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_finding
 from bot.cli.plans.remarks import format_remarks
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_review_cost
+from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import (
     DeliveryReview,
@@ -27,7 +27,7 @@ from bot.features.oversight.review.data import (
 )
 from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
-from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks
+from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks, JudgedChecks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import foresee_scope
 from bot.features.pulls.merging.observed_findings import list_comment_findings
@@ -49,15 +49,14 @@ from bot.state.views import get_issue_ref
 from bot.text.equal_diffs import group_equal, group_repeated
 
 CHECKS_TIMEOUT_SECONDS = 15
-_KINDS_OF_WISHES = (FindingKind.WISH_WITH_PLANNER, FindingKind.WISH_PROPOSED, FindingKind.WISH_UNANSWERED)
 
 
 def fetch_current_review(
     item: IssueId, audience: Audience, report: BotReport, environment: Mapping[str, str]
 ) -> tuple[Review, MergePrediction | None]:
     """Describe the review of ``item``. A running bot asks GitHub for its checks, and predicts its merge."""
-    describe = partial(describe_review, item, audience, audience.language, read_live_facts(report))
-    review = describe()
+    live = read_live_facts(report)
+    review = describe_review(item, audience, audience.language, live)
     if report is STOPPED_BOT_REPORT or len(review.pull_requests) > MAX_UNPACED_PULLS:
         return review, None
     pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in review.pull_requests)
@@ -67,12 +66,19 @@ def fetch_current_review(
         judged = call_as_operator(environment, CHECKS_OPERATION, arguments)
     except (Outage, Misconfigured, UserMistake):
         return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
+    return describe_judged_review(item, audience, live, pulls, judged)
+
+
+def describe_judged_review(
+    item: IssueId, audience: Audience, live: LiveFacts, pulls: Sequence[str], judged: JudgedChecks
+) -> tuple[Review, MergePrediction | None]:
+    """Describe the review of ``item`` with what the bot has read on GitHub about it and its ``pulls``."""
     summaries = dict(zip(pulls, judged.summaries, strict=True))
     prediction = from_plain(MergePrediction, judged.prediction) if judged.prediction else None
     comments = None if judged.comments is None else from_plain(CommentReport, judged.comments)
     observed = list_comment_findings(comments) if comments else ()
     scope = foresee_scope(item, prediction or predict_from_state(item, audience), audience, observed, comments)
-    review = describe(prediction, scope=scope)
+    review = describe_review(item, audience, audience.language, live, prediction, scope=scope)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
     moved = {row.item for row in review.pull_requests if row.checks.judged_head not in (None, row.head)}
@@ -116,15 +122,13 @@ def describe_doubts(review: Review) -> Iterator[str]:
         yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
 
 
-def _has_own_section(warning: ReviewWarning, review: Review) -> bool:
-    """Return whether the review says more of ``warning`` among its verdicts, its wishes or its missing work."""
-    if warning.kind in _KINDS_OF_WISHES:
-        return warning.item == review.item
+def _has_own_section(warning: ReviewWarning) -> bool:
+    """Return whether the review says more of ``warning`` among its verdicts or its missing work."""
     return warning.is_in_verdict or warning.kind in (FindingKind.MISSING, FindingKind.MANUAL_STEP)
 
 
 def _describe_warnings(review: Review) -> Iterator[str]:
-    shown = (warning for warning in review.warnings if not _has_own_section(warning, review))
+    shown = (warning for warning in review.warnings if not _has_own_section(warning))
     for group in group_repeated(shown, lambda row: (row.words, row.url, row.details)):
         warning = group[0]
         lines = [f"\nWarning: {format_item_names([row.item.name for row in group])} {warning.words}"]

@@ -58,7 +58,6 @@ from bot.features.pulls.merging.trial_texts import (
     PinReader,
 )
 from bot.findings.finding import Finding
-from bot.findings.kinds import FindingKind
 from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
@@ -174,8 +173,7 @@ def describe_warnings(
             url=audience.format_item_url(warning.item) + warning.anchor if warning.anchor else "",
             words=warning.words,
             details=warning.details,
-            is_in_verdict=bool(warning.verdict_words)
-            or (warning.kind is FindingKind.PLAN_REVIEWER_OBJECTS and warning.item == plan),
+            is_in_verdict=warning.is_reason_in_review_of(plan),
         )
         for warning in word_warnings(warnings, audience, language, readable)
     ]

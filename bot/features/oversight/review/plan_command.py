@@ -12,7 +12,7 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.oversight.review.pin_review import foresee_pins
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
-from bot.features.oversight.review.plan_comment.opening import join_blocks, render_stage
+from bot.features.oversight.review.plan_comment.opening import find_shown_outlook, join_blocks, render_stage
 from bot.features.pulls.checks.rendering import (
     MAX_NAMES_PER_SENTENCE,
     describe_dependency_state,
@@ -22,7 +22,7 @@ from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
 from bot.features.pulls.merging.check_waivers import find_requested_item
 from bot.features.pulls.merging.commands import make_read_round, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
-from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
+from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
 from bot.features.pulls.merging.listing import may_merge
 from bot.features.pulls.merging.prediction import fetch_thorough_prediction, predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
@@ -32,6 +32,7 @@ from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pu
 from bot.features.pulls.merging.testers import preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
 from bot.features.pulls.merging.trial_texts import list_pin_repos
+from bot.findings.finding import Finding
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
@@ -162,11 +163,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     ]
     stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
     # The terminal prints the warnings with the rest of the review.
-    warnings = (
-        list_warnings(MergeScope(pin_known_pulls(prediction.listed, audience, prediction.reaches)), audience)
-        if audience.where
-        else []
-    )
+    warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
         say.plan_head(name=name) if free_lines else "",
@@ -175,13 +172,20 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
-        render_warnings(warnings, audience, in_review=True).strip(),
+        render_warnings(warnings, audience, review_of=message.item).strip(),
         *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in order.circles),
         *(render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_unasked() if may_know_less else "",
         _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
     )
     return "\n\n".join(str(part) for part in parts if part)
+
+
+def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audience) -> list[Finding]:
+    """List the warnings of a merge of ``item``, with the unanswered comments that the plan's comment shows."""
+    outlook = find_shown_outlook(item, audience)
+    scope = foresee_scope(item, prediction, audience, outlook.comment_findings if outlook else ())
+    return list_warnings(scope, audience)
 
 
 def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:

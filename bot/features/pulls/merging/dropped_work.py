@@ -45,14 +45,26 @@ async def fetch_dropped_issues(pull: IssueId, head: str, state: State, send: Sen
     return sorted({*await _select_dropped(issues, state, send), *list_pending_drops(pull, state)})
 
 
-async def fetch_drop_findings(pulls: Iterable[IssueId], state: State, send: Send) -> list[ObservedFinding]:
+def list_drop_findings(pulls: Iterable[IssueId], state: State) -> list[ObservedFinding]:
     """Return a finding for each of ``pulls`` that only an inferred link ties to a dropped issue."""
-    findings = []
-    for pull in pulls:
-        linked = list_issues_worked_on(pull, state, with_inferred=True)
-        if await _select_dropped(linked - list_stated_issues(pull, state), state, send):
-            findings.append(ObservedFinding(pull, FindingKind.SEEMS_DROPPED))
-    return findings
+    return [
+        ObservedFinding(pull, FindingKind.SEEMS_DROPPED)
+        for pull in pulls
+        if any(_is_unwanted(issue, state) for issue in _list_inferred_issues(pull, state))
+    ]
+
+
+async def fetch_drop_findings(pulls: Iterable[IssueId], state: State, send: Send) -> list[ObservedFinding]:
+    """Do as ``list_drop_findings``, but ask GitHub which issues are dropped, since polling lags."""
+    return [
+        ObservedFinding(pull, FindingKind.SEEMS_DROPPED)
+        for pull in pulls
+        if await _select_dropped(_list_inferred_issues(pull, state), state, send)
+    ]
+
+
+def _list_inferred_issues(pull: IssueId, state: State) -> set[IssueId]:
+    return list_issues_worked_on(pull, state, with_inferred=True) - list_stated_issues(pull, state)
 
 
 async def _select_dropped(issues: set[IssueId], state: State, send: Send) -> set[IssueId]:

@@ -92,9 +92,17 @@ async def add_removal_findings(
             returned |= issues.intersection(work.kept)
             issues.update(lost.issue for lost in work.lost)
         removed |= issues
+    without_returned = tuple(finding for finding in observed if finding.item not in returned)
+    return put_removals_first(without_returned, removed - returned, state)
+
+
+def put_removals_first(
+    observed: tuple[ObservedFinding, ...], removed: Collection[IssueId], state: State
+) -> tuple[ObservedFinding, ...]:
+    """Return a finding for each open issue whose work was ``removed``, and then what is ``observed`` about others."""
     of_removed = (
         ObservedFinding(issue, FindingKind.WORK_REMOVED)
-        for issue in sorted(removed - returned)
+        for issue in sorted(removed)
         if has_state(issue, ItemState.OPEN, state)
     )
     return (*of_removed, *(finding for finding in observed if finding.item not in removed))

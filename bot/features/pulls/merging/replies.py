@@ -198,11 +198,12 @@ def foresee_holds(pulls: Iterable[PinnedPull], held: Iterable[HeldPull]) -> tupl
 
 
 def render_merge_list(
-    title: str, merge: MergeAccepted | MergeUnconfirmed, audience: Audience, *, in_review: bool = False
+    title: str, merge: MergeAccepted | MergeUnconfirmed, audience: Audience, *, review_of: IssueId | None = None
 ) -> str:
     """Render what a merge takes and leaves out, and its warnings. The text ends with a blank line.
 
-    A review leaves out no warning, since a first ``/ecos merge`` goes ahead despite each that it marks as shown.
+    The review of a plan leaves out no warning, since a first ``/ecos merge`` goes ahead despite each that it marks
+    as shown.
     """
     say = TEXTS[audience.language]
     visible = [pinned for pinned in merge.pulls if audience.can_see_item(pinned.pull)]
@@ -222,12 +223,13 @@ def render_merge_list(
         rows = _list_many_pulls(taken, audience, with_test=not common_test)
     stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
+    in_full = review_of is not None
     blocks = (
-        render_titled_list(title, rows, audience, in_full=in_review),
+        render_titled_list(title, rows, audience, in_full=in_full),
         common_test,
-        render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_review),
+        render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_full),
         _render_left_out_pulls(merge.left_out, audience),
-        render_warnings(warnings, audience, in_review=in_review),
+        render_warnings(warnings, audience, review_of=review_of, in_full=in_full),
         render_warning_mark(list_warning_keys(visible, warnings, audience)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)

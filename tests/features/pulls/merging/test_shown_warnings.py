@@ -50,7 +50,7 @@ def test_review_shows_each_of_many_warnings_that_it_marks_as_shown():
     readers = Audience(state, lambda _: None, "", state.repositories[ISSUE.repo].snapshot, 0)
     findings = tuple(ObservedFinding(ISSUE, FindingKind.UNANSWERED, CitedComment(n, "anna", ())) for n in range(1, 61))
 
-    listed = render_merge_list("", MergeAccepted((), (), findings), readers, in_review=True)
+    listed = render_merge_list("", MergeAccepted((), (), findings), readers, review_of=ISSUE)
 
     assert listed.count("#issuecomment-") == len(read_warning_keys(listed)) == 60
 

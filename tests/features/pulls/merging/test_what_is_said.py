@@ -35,7 +35,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     harness.settle()
     assert list_warnings(harness) == []
     harness.comment_and_settle("anna", first, "/ecos repair round half to even")
-    lines = list(cli._describe_merge_list(harness.ask(ListMerge(harness.plan))))
+    lines = list(cli.describe_merge_list(harness.ask(ListMerge(harness.plan))))
     assert lines[-1] == (
         f"Warning: gerivdb/{first} has an open request for changes. If you merge now, those changes will be missing."
     )

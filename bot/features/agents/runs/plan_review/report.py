@@ -5,14 +5,17 @@ from typing import Literal
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.plan_review.completion import is_outdated, stands_despite_repairs
+from bot.findings.finding import Finding
+from bot.findings.kinds import FindingKind
 from bot.findings.stored import read_plan_objections
+from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.record.proof import ReviewFinding
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown
-from bot.text.templates import MessageTemplates
+from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
@@ -55,10 +58,11 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
     left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
     has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state, audience.words)
+    objection = word_finding(Finding(FindingKind.PLAN_REVIEWER_OBJECTS), language).words
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,
-        count=len(findings),
+        objection=Markdown(objection if findings and review.stage is PlanReviewStage.DONE else ""),
         outdated=has_changed,
         only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
         left_out=", ".join(left_out),

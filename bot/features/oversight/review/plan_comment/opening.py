@@ -156,6 +156,6 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     )
     yield from evidence.render_sections()
     merge = MergeAccepted(pulls, prediction.left_out, observed)
-    listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, in_review=True)
+    listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, review_of=plan)
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
     yield say.commands(can_merge=bool(taken_count), is_on=is_on)

@@ -1,15 +1,17 @@
 """Lays out the warnings of a merge for a comment on GitHub. Pure."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from textwrap import indent
 
 from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
 from bot.features.pulls.merging.texts import TEXTS
 from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
 from bot.findings.finding import Finding
 from bot.findings.markdown import render_remarks
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import MAX_LIST_ROWS
 from bot.text.escape import quote_as_code
 from bot.text.plain import truncate_line
 
@@ -18,24 +20,29 @@ MAX_EVIDENCE_CHARS = 1_000
 MAX_TOTAL_EVIDENCE_CHARS = 10_000
 
 
-def render_warnings(warnings: Sequence[Finding], audience: Audience, *, in_review: bool = False) -> str:
+def render_warnings(
+    warnings: Sequence[Finding], audience: Audience, *, review_of: IssueId | None = None, in_full: bool = False
+) -> str:
     """Render ``warnings`` below their title. Many items with the same words share a row.
 
-    A review has the reasons of the verdicts and the conversation further up, so it gets no evidence here.
+    The review of a plan has the reasons of the verdicts and the conversation further up, so it gets no evidence here.
+    Unless the list is wanted ``in_full``, the rows that do not fit into a comment are only counted.
     """
-    worded: Iterable[WordedWarning] = word_warnings(warnings, audience, audience.language)
-    if in_review:
-        worded = dict.fromkeys(map(_shorten_for_review, worded))
-    room = min(MAX_TOTAL_EVIDENCE_CHARS // max(len(warnings), 1), MAX_EVIDENCE_CHARS)
+    worded = word_warnings(warnings, audience, audience.language)
+    if review_of:
+        worded = [*dict.fromkeys(_shorten_for_review(row, review_of) for row in worded)]
+    evidence_count = min(sum(bool(row.details) for row in worded), MAX_LIST_ROWS)
+    room = min(MAX_TOTAL_EVIDENCE_CHARS // max(evidence_count, 1), MAX_EVIDENCE_CHARS)
     rests = {row: row.words + _render_evidence(row, room, audience) for row in worded}
     of_items = dict.fromkeys((row.item, rest) for row, rest in rests.items() if not row.anchor)
     rows = render_remarks_once(of_items, audience)
     rows += (f"{audience.render_item_link(row.item, row.anchor)} {rest}" for row, rest in rests.items() if row.anchor)
-    return render_titled_list(TEXTS[audience.language].warnings(), rows, audience, in_full=in_review)
+    return render_titled_list(TEXTS[audience.language].warnings(), rows, audience, in_full=in_full)
 
 
-def _shorten_for_review(warning: WordedWarning) -> WordedWarning:
-    return replace(warning, words=warning.verdict_words or warning.words, details=())
+def _shorten_for_review(warning: WordedWarning, plan: IssueId) -> WordedWarning:
+    words = warning.verdict_words if warning.is_reason_in_review_of(plan) else warning.words
+    return replace(warning, words=words, details=())
 
 
 def _render_evidence(warning: WordedWarning, length: int, audience: Audience) -> str:

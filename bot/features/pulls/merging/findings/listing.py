@@ -6,8 +6,9 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
+from bot.features.pulls.merging.dropped_work import list_drop_findings
 from bot.features.pulls.merging.listing import judge_completion
-from bot.features.pulls.merging.observed_findings import OBSERVED_KINDS, ObservedFinding
+from bot.features.pulls.merging.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
 from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
 from bot.features.pulls.merging.prediction import pin_stored_pulls
 from bot.features.pulls.merging.prediction_data import MergePrediction
@@ -22,6 +23,7 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merges import PinnedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
+from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import WishStage
@@ -58,8 +60,12 @@ def foresee_scope(
     comments: CommentReport | None = None,
 ) -> MergeScope:
     """Return what a bare request to merge ``item`` would cover, from what ecos has read and from ``observed``."""
+    state = audience.state
+    pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
     missing, _ = judge_completion(item, prediction.listed, prediction.left_out, audience)
-    return MergeScope(pin_known_pulls(prediction.listed, audience, prediction.reaches), (*observed, *missing), comments)
+    dropped = list_drop_findings((pinned.pull for pinned in pulls), state)
+    removed = {issue for pinned in pulls for issue in list_removed_issues(pinned.pull, state)}
+    return MergeScope(pulls, put_removals_first((*observed, *dropped, *missing), removed, state), comments)
 
 
 def pin_known_pulls(

@@ -32,7 +32,14 @@ class WordedWarning:
     details: tuple[Remark, ...]
     """The evidence, if the reader may see it."""
     verdict_words: str
-    """A short form for a view that gives the verdicts with their reasons. It is empty if no verdict has it."""
+    """A short form, for a review that gives the reason elsewhere. It is empty for what is only unfinished."""
+    is_about_commits: bool
+
+    def is_reason_in_review_of(self, plan: IssueId) -> bool:
+        """Return whether the review of ``plan`` gives this as the reason for a verdict, or as its reviewer's result."""
+        # A reader who may not see the objections may not be told of the plan's review at all.
+        is_own_objection = self.kind is FindingKind.PLAN_REVIEWER_OBJECTS and self.item == plan and self.details
+        return bool(self.is_about_commits or is_own_objection)
 
 
 def word_warnings(
@@ -60,7 +67,8 @@ def word_warnings(
             anchor=build_comment_anchor(warning.comment) if warning.comment else "",
             words=" ".join(filter(None, map(str, sentences))),
             details=finding.details if all(map(may_read, (warning.item.repo, *warning.sources))) else (),
-            verdict_words=verdict if warning.issue else "",
+            verdict_words=verdict,
+            is_about_commits=warning.issue is not None,
         )
         worded.append(row)
     # A commit that weakens the tests of a whole pull request is a finding about each of its issues.
