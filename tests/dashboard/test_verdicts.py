@@ -6,13 +6,10 @@ from dataclasses import replace
 import pytest
 from markdown_it import MarkdownIt
 
-from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
-from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_entry
-from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -26,79 +23,15 @@ from bot.record.proof import (
     ReviewFailure,
     ReviewFinding,
 )
-from bot.runner.publishing.description import Report, add_issue_section, render_section_marker, update_verdicts
+from bot.runner.publishing.description import render_section_marker
 from bot.runner_api import runs
 from bot.runner_api.pins import PassedTests
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.agents.runs.joint_harness import API
-from tests.features.agents.runs.plan_review_harness import PlanHarness
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA
 from tests.features.oversight.awareness.needs_harness import read_needs, view
-from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
-
-SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
-WEAKENED = CommitProof(
-    EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_vat",), ("test_shop.py",)), "Output of test_shop"
-)
-
-
-class Night(PlanHarness):
-    """A joint run. ``description`` is what a runner would write from the jobs that it gets."""
-
-    def __init__(self):
-        super().__init__(policy=MERGE_ENABLED_POLICY, store=build_store())
-        self.description = ""
-        self.path = f"/review/gerivdb/{self.plan.replace('#', '/')}"
-
-    def push(self, proof, *, summary="", dies=False, leaves_requests_open=False, tests=("make",)):
-        job = self.job()
-        self.pull = self.join(job, reports=False)
-        commit = self.world.store.issues[self.get_item_id(self.pull)].branch.head
-        work = runs.PushedWork(branch=job.joint.branch, commit=commit, summary=summary, tests=tests, proof=proof)
-        if dies:
-            self.ask(runs.Beat(PROFILE, job.token, pushing=work))
-            self.end(job, AgentAttemptEnding.PUSH_FAILED)
-        else:
-            number = self.get_item_id(self.pull).number
-            ending = AgentAttemptEnding.PULL_REQUEST
-            self.end(job, ending, pull_request=number, delivered=work, broke_off=leaves_requests_open)
-        report = Report(profile=PROFILE, summary=summary, tests=[*tests], commit=commit, proof=proof or CommitProof())
-        self.description = update_verdicts(job, report, add_issue_section(self.description, job, report, ""))
-        self.settle()
-        return commit
-
-    def repair(self, proof, **more):
-        self.act(acts.Comment("anna", WAZAA, self.get_item_id(self.pull).number, "/ecos repair Again."))
-        self.settle()
-        return self.push(proof, **more)
-
-    def read_review(self):
-        audience = LedgerView(self.history, self.state).build_audience()
-        return describe_review(self.get_item_id(self.plan), audience, audience.language, NO_LIVE_FACTS)
-
-    def list_verdicts(self):
-        """List the verdicts in the order of the issues, once it is sure that the pull request has the same."""
-        verdicts = [issue.verdict for issue in self.read_review().pull_requests[0].issues]
-        words = [verdict.words for verdict in verdicts]
-        assert re.findall("(?m)^## Verdict: (.*)", self.description) == words
-        assert all(reason.words in self.description for verdict in verdicts for reason in verdict.reasons)
-        return words
-
-    def is_merge_warned(self):
-        listing = self.ask(ListMerge(self.plan))
-        assert listing.pulls
-        return any("earlier tests" in row.note for row in listing.warnings)
-
-
-def test_repair_that_only_answers_no_request_is_not_shown_as_broken_off():
-    night = Night()
-    night.push(CommitProof(broke_off=True), leaves_requests_open=True)
-    night.repair(SOUND, leaves_requests_open=True)
-
-    (issue,) = night.read_review().pull_requests[0].issues
-
-    assert [delivery.broke_off for delivery in issue.deliveries] == [True, False]
+from tests.findings.harness import SOUND, WEAKENED, Night
 
 
 def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsys):

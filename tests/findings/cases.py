@@ -1,0 +1,328 @@
+"""Has one case for each kind of finding: what a runner or a person does to bring it about."""
+
+import asyncio
+from dataclasses import replace
+
+from bot.basics.vocabulary import Language, Permission, RepoName
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal, ProposedIssue
+from bot.findings.kinds import FindingKind
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
+from bot.record.draft import DraftAuthorKind
+from bot.record.proof import (
+    BaseComparison,
+    CommitProof,
+    CriterionAnswer,
+    CriterionStatus,
+    EarlierTestsOutcome,
+    ModelReview,
+    ReviewFailure,
+    ReviewFinding,
+    SuiteCounts,
+    UnpublishedChange,
+    UnpublishedReason,
+)
+from bot.runner_api.agent_tools import Ask
+from bot.work.manual_steps import MANUAL_STEP_LABEL
+from tests.features.agents.runs.joint_harness import API, WEB
+from tests.features.agents.runs.run_harness import PROFILE, WAZAA
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_trial, store_trial
+from tests.findings.harness import SOUND, WEAKENED, Night
+from tests.replica.harness import parse_issue_name
+from tests.replica.virtual import SimulationSettings
+
+OBJECTION = ReviewFinding("It deletes all saved_patterns.", "store.py:3")
+QUESTION = "Round half_even, or up?"
+WISH = "Weigh everything in kilos"
+LATER_PART = "Print the labels"
+
+
+def start_night(kind, language=Language.ENGLISH):
+    """Return a night in ``language`` that has a finding of this ``kind``, and no other warning."""
+    night = Night(replace(MERGE_ENABLED_POLICY, language=language), course=_SETTINGS.get(kind))
+    night.comment_and_settle("anna", night.plan, "/ecos track")
+    CASES[kind](night)
+    return night
+
+
+def check_with(**fields):
+    return CommitProof(replace(SOUND.earlier_tests, **fields))
+
+
+def compare_with_base(**fields):
+    return replace(SOUND, comparison=BaseComparison(**fields))
+
+
+def review_with(**fields):
+    return replace(SOUND, review=ModelReview("critic", **fields))
+
+
+def leave_unpublished(reason):
+    return replace(SOUND, unpublished=(UnpublishedChange("tax_table.py", reason),))
+
+
+def push(proof, **options):
+    return lambda night: night.push(proof, **options)
+
+
+def repair_unrecorded_work(night):
+    job = night.job()
+    night.pull = night.join(job, reports=False)
+    night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=parse_issue_name(night.pull).number)
+    night.settle()
+    night.repair(SOUND)
+
+
+def push_by_hand(night):
+    night.push(SOUND)
+    night.act_and_settle(acts.Push, "anna", night.pull, {"by_hand.py": "pass"})
+    night.repair(SOUND)
+
+
+def repair_reviewed_work(night):
+    night.push(review_with())
+    night.repair(SOUND)
+
+
+def ask_for_changes(night):
+    night.push(SOUND)
+    night.comment_and_settle("anna", night.pull, "/ecos repair")
+
+
+def start_repair(night):
+    ask_for_changes(night)
+    night.job()
+    night.settle()
+
+
+def answer_without_change(night):
+    ask_for_changes(night)
+    night.end(night.job(), AgentAttemptEnding.REPLIED, reply="A list keeps the sort_order.")
+    night.settle()
+
+
+def push_library_and_user(night):
+    """Push the work on an issue, and on another in ``WEB`` that depends on it."""
+    night.add(WEB, night.issue)
+    night.settle()
+    night.push(SOUND)
+    night.push(SOUND)
+
+
+def change_dependency(night):
+    push_library_and_user(night)
+    night.pull = night.pulls[API]
+    night.repair(SOUND)
+
+
+def push_unrelated_works(night):
+    night.add(WEB)
+    night.settle()
+    night.push(SOUND)
+    night.push(SOUND)
+
+
+def fail_build(night):
+    """Let a check fail that is no workflow, so that ecos cannot run it again."""
+    pull = parse_issue_name(night.pull)
+    night.act(acts.SetStatus("anna", pull.repo, "build", "failure", pull.number))
+    night.settle()
+
+
+def pass_build(night):
+    pull = parse_issue_name(night.pull)
+    night.act(acts.SetStatus("anna", pull.repo, "build", "success", pull.number))
+    night.settle()
+
+
+def fail_own_build(night):
+    push_unrelated_works(night)
+    fail_build(night)
+
+
+def fail_build_without_dependency(night):
+    push_library_and_user(night)
+    fail_build(night)
+
+
+def merge_dependency_of_failed_build(night):
+    fail_build_without_dependency(night)
+    night.finish(acts.MergePull, API)
+    night.settle()
+
+
+def lose_webhook_of_command(night):
+    night.push(SOUND)
+    night.world.faults = FaultPlan(drop_next=1)
+    night.comment("anna", night.pull, "/ecos repair")
+    night.wait(2_000)
+
+
+def drop_issue_in_title(night):
+    night.push(SOUND)
+    dropped = night.create_issue("anna", API, "An index")
+    night.issues.append(dropped)
+    title = f"An index (#{parse_issue_name(dropped).number})"
+    night.act(acts.OpenPull("anna", WAZAA, title, f"Part of gerivdb/{night.plan}", 900, {"index": "1"}))
+    night.settle()
+    night.act_and_settle(acts.CloseIssue, "anna", dropped, False)
+
+
+def try_pins_with_new_source(night):
+    push_library_and_user(night)
+    library = night.get_item_id(night.pulls[API])
+    trial = make_trial(old_pins_pass=True, library=library, changes=(NEW_SOURCE,))
+    store_trial(night.state, trial, night.get_item_id(night.pull), library)
+    # A row that is put into the state wakes no worker.
+    night.act_and_settle(acts.AddLabel, "anna", night.pull, "reviewed")
+
+
+def change_library_with_user(night):
+    night.act(acts.WriteFile("anna", WAZAA, "pyproject.toml", '[project]\nname = "tools"'))
+    requirement = f"tools @ git+https://github.com/{WAZAA}"
+    night.act(acts.WriteFile("anna", RepoName("gerivdb", WEB), "requirements.txt", requirement))
+    night.settle()
+    night.push(SOUND)
+
+
+def ask(night, words):
+    job = night.job()
+    assert night.call(PROFILE, Ask(job.item, words, job.token))["ok"]
+    night.end(job, AgentAttemptEnding.ASKED)
+    night.settle()
+
+
+def ask_during_repair(night):
+    night.push(SOUND)
+    fail_build(night)
+    ask(night, QUESTION)
+    pass_build(night)
+
+
+def add_later_part(night):
+    night.push(SOUND)
+    night.issues.append(night.create_issue("anna", API, LATER_PART, f"Part of gerivdb/{night.plan}"))
+    night.settle()
+
+
+def find_part_done(night):
+    add_later_part(night)
+    ask(night, "Already done: print_label() does it.")
+
+
+def add_manual_step(night):
+    add_later_part(night)
+    night.act_and_settle(acts.AddLabel, "anna", night.issues[-1], MANUAL_STEP_LABEL)
+
+
+def comment_on_work(night):
+    night.push(SOUND)
+    night.comment_and_settle("anna", night.pull, "Rename net_weight first.")
+
+
+def refuse_review_comments(night):
+    night.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/reviews", times=1_000),))
+    night.push(SOUND)
+
+
+def object_to_plan(night):
+    night.add_dropped_issue()
+    night.push(review_with())
+    night.take()
+    night.report(ModelReview(PROFILE, findings=(OBJECTION,)))
+    night.settle()
+
+
+def wish(night):
+    night.push(SOUND)
+    night.comment_and_settle("anna", night.plan, f"/ecos repair {WISH}")
+
+
+def wish_without_rights_everywhere(night):
+    push_unrelated_works(night)
+    night.act(acts.SetRole("anna", RepoName("gerivdb", WEB), "tom", Permission.READ))
+    night.comment_and_settle("tom", night.plan, f"/ecos repair {WISH}")
+    night.push(SOUND)
+
+
+def take_work_out(night):
+    table = "create table users\n"
+    night.push(SOUND, files={"db": table})
+    night.add(API)
+    night.settle()
+    night.push(SOUND, files={"db": f"{table}add an index on names\nanalyze it\n"})
+    night.edit_body("anna", night.pull, night.bodies[night.pull][0])
+    night.act_and_settle(acts.Push, "anna", night.pull, {"db": table})
+    night.push(SOUND)  # What is left is tested again.
+
+
+def propose_issue(job):
+    issue = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), WISH, ())
+    return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((issue,), ()))
+
+
+def never_answer(job):
+    return asyncio.Future()
+
+
+_SETTINGS = {
+    FindingKind.WISH_WITH_PLANNER: SimulationSettings(crew=never_answer, may_have_model=True),
+    FindingKind.WISH_PROPOSED: SimulationSettings(crew=propose_issue, may_have_model=True),
+    FindingKind.OUTSIDE_USERS: SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)),
+}
+_UNSETTLED = CriterionAnswer("Rounds to cents", CriterionStatus.CANNOT_TELL, reason="No test has half_cents.")
+CASES = {
+    FindingKind.EARLIER_TESTS_FAIL: push(WEAKENED),
+    FindingKind.FAILURES_IGNORED: push(check_with(ignored_failures=("test_vat",))),
+    FindingKind.FEWER_TESTS: push(
+        check_with(changed_files=("test_shop.py",), before=SuiteCounts(3), after=SuiteCounts(2))
+    ),
+    FindingKind.REVIEWER_OBJECTS: push(review_with(findings=(OBJECTION,))),
+    FindingKind.BROKE_OFF: push(replace(SOUND, broke_off=True)),
+    FindingKind.UNPUBLISHED_WORK: push(leave_unpublished(UnpublishedReason.STASHED)),
+    FindingKind.UNCOVERED_FOLDERS: push(replace(SOUND, uncovered_folders=("web_shop",))),
+    FindingKind.NO_RECORD: repair_unrecorded_work,
+    FindingKind.UNTESTED_COMMITS: push_by_hand,
+    FindingKind.NO_TEST_COMMAND: push(CommitProof(), tests=()),
+    FindingKind.HAD_NO_TEST: push(check_with(had_no_test=True)),
+    FindingKind.UNCHECKED_COMMANDS: push(compare_with_base(unchecked_commands=("make",))),
+    FindingKind.ONLY_IN_WORKSPACE: push(SOUND, only_in_workspace=True),
+    FindingKind.EARLIER_TESTS_UNKNOWN: push(check_with(outcome=EarlierTestsOutcome.TURNED_OFF)),
+    FindingKind.NOT_REVIEWED: push(review_with(failure=ReviewFailure.BAD_ANSWER)),
+    FindingKind.REVIEW_OUTDATED: repair_reviewed_work,
+    FindingKind.REVIEWER_CANNOT_TELL: push(review_with(criteria=(_UNSETTLED,))),
+    FindingKind.TESTS_HOLD: push(SOUND),
+    FindingKind.OLD_FAILURES: push(compare_with_base(old_failures=("test_vat",), old_failure_count=1)),
+    FindingKind.MENDED: push(compare_with_base(mended=("test_vat",), mended_count=1)),
+    FindingKind.UNSTEADY: push(compare_with_base(unsteady=("test_clock",))),
+    FindingKind.ADDS_NO_TEST: push(check_with(adds_no_test=True)),
+    FindingKind.REVIEWER_AGREES: push(review_with()),
+    FindingKind.NO_REVIEWER: push(SOUND),
+    FindingKind.UNPUBLISHED_BY_PRODUCTS: push(leave_unpublished(UnpublishedReason.BY_PRODUCT)),
+    FindingKind.REPAIR_RUNS: start_repair,
+    FindingKind.CHANGES_REQUESTED: ask_for_changes,
+    FindingKind.RETEST_DUE: change_dependency,
+    FindingKind.REPAIR_DUE: fail_own_build,
+    FindingKind.RERUN_LATER: fail_build_without_dependency,
+    FindingKind.RERUN_DUE: merge_dependency_of_failed_build,
+    FindingKind.UNREAD_COMMAND: lose_webhook_of_command,
+    FindingKind.SEEMS_DROPPED: drop_issue_in_title,
+    FindingKind.NEW_SOURCE: try_pins_with_new_source,
+    FindingKind.OUTSIDE_USERS: change_library_with_user,
+    FindingKind.QUESTION: ask_during_repair,
+    FindingKind.NO_CHANGE: find_part_done,
+    FindingKind.UNANSWERED: comment_on_work,
+    FindingKind.UNREAD_COMMENTS: refuse_review_comments,
+    FindingKind.ANSWERED_UNCHANGED: answer_without_change,
+    FindingKind.PLAN_REVIEWER_OBJECTS: object_to_plan,
+    FindingKind.WISH_WITH_PLANNER: wish,
+    FindingKind.WISH_PROPOSED: wish,
+    FindingKind.WISH_UNANSWERED: wish_without_rights_everywhere,
+    FindingKind.WORK_REMOVED: take_work_out,
+    FindingKind.MISSING: add_later_part,
+    FindingKind.MANUAL_STEP: add_manual_step,
+}
