@@ -10,7 +10,7 @@ import pytest
 from bot.basics.vocabulary import Language
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict, Weight
-from bot.findings.wording import word_finding
+from bot.findings.wording import TEXTS, word_finding
 from tests.findings.cases import CASES, start_night
 from tests.findings.harness import Night
 from tests.findings.surfaces import (
@@ -85,6 +85,12 @@ def test_each_kind_has_a_sentence_of_its_own_in_each_language():
         if not (words := word_finding(Finding(kind), language).words) or sentences.count(words) > 1
     ]
     assert unworded == []
+
+
+@pytest.mark.parametrize("language", Language)
+def test_kind_without_its_own_limitation_does_not_get_that_of_unchecked_earlier_tests(language):
+    say = TEXTS[language].test_limitation
+    assert say(kind="a-new-kind") not in ("", say(kind=FindingKind.EARLIER_TESTS_UNKNOWN.value))
 
 
 @pytest.mark.slow
