@@ -46,7 +46,7 @@ def test_complete_run_is_reviewed_once_also_across_restarts():
     assert harness.take() is None
     report = harness.describe()
     assert (report.status, report.findings, report.is_outdated) == ("worth-a-look", (FINDING,), False)
-    assert "a trouvé 1 point à regarder" in harness.describe(Language.FRENCH).words
+    assert "et a des objections" in harness.describe(Language.FRENCH).words
     row = get_profile_row(harness)
     assert (row.attempts, row.review_seconds, row.review_dollars) == (2, 240, 0.25)
 
