@@ -25,10 +25,9 @@ from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import MissingIssue, PullReview, Review
 from bot.features.oversight.review.groups import keep_doubts
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.oversight.review.plan_command import PlanShown, render_partly_merged_cycle
+from bot.features.oversight.review.plan_command import TEXTS, PlanShown, render_partly_merged_cycle
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
-from bot.features.pulls.checks.rendering import TEXTS
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
 from bot.findings.kinds import Verdict
