@@ -41,7 +41,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     warnings = [row["words"] for row in read_outlook(night)["warnings"]]
     assert warnings == [row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings]
     screen = read_first_screen(night)
-    assert "read the 2 warnings first" in screen
+    assert "read the warning first" in screen
     assert "2 issues are worth a look" in screen
     assert max(screen.index("test_vat"), screen.index(STUB.text)) < screen.index("Step 1")
     assert f'ecos checkout "gerivdb/{night.plan}"' in screen
@@ -143,7 +143,7 @@ def test_answer_without_github_keeps_the_known_warnings_and_says_that_there_may_
     night = play_night([Work("Tax", check=WEAKENED)])
     night.world.faults = FaultPlan((Rule(ErrorStatus(502), "GET", ".*/pulls/", times=99),))
     screen = read_first_screen(night)
-    assert "read the 2 warnings first" in screen
+    assert "read the warning first" in screen
     assert "may have more warnings" in screen
 
 

@@ -94,7 +94,8 @@ def fetch_findings(night):
     audience = view(night)
     send = night.log_calls.ports.github.send
     listing, prediction = night.run(fetch_judged_listing(night.get_item_id(night.plan), audience, send))
-    scope = MergeScope(pin_known_pulls(prediction.listed, audience), listing.observed, listing.comments)
+    pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
+    scope = MergeScope(pulls, listing.observed, listing.comments)
     return list_findings(scope, audience)
 
 
