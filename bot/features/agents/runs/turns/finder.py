@@ -135,6 +135,8 @@ class TurnFinder:
         if run and run.is_running:
             return Turn(item, TurnCause.RUNNING, profile=run.attempts[-1].profile)
         reasons = self.work.explain_status(item).reasons
+        if not reasons and item in SPLITS.of(self._state) and item in self.items_being_filed:
+            return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
         joint_plan = self.joint_runs.find_plan(item)
         if not reasons or (joint_plan and can_begin_in_joint_run(item, joint_plan, self.work)):
             return self._starts.find_turn(item, None)
