@@ -47,6 +47,11 @@ class Problem(StrEnum):
     ON_BATTERY = "on-battery"
     NOT_CHECKED = "not-checked"
 
+    @property
+    def is_advice(self) -> bool:
+        """Whether it is about the set-up alone, and the work gets to its merge without it."""
+        return self is Problem.NOT_ADOPTED
+
 
 @dataclass(frozen=True, slots=True)
 class PreflightFinding:

@@ -19,7 +19,7 @@ from tests.end_to_end.up.laptop import USER, open_dashboard
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 WARNING_PATTERN = re.compile(
-    r"(?:Warning|\d warning|⚠|[Ww]orth a look|[Nn]ot checked|about the set-up"
+    r"(?:Warning|\d warning|⚠|[Ww]orth a look|[Nn]ot checked|lacks the label"
     r'|class="[^"]*\b(?:warn|bad)\b[^>]*>(?!</|\u2212)).{0,200}'  # Not an empty element, or a count of deleted lines.
 )
 """Matches the start of a warning, in the terminal, on a page or in a thread."""
@@ -80,7 +80,7 @@ async def test_sound_plan_has_no_warning_in_the_terminal_on_a_page_or_in_its_thr
             shown[path] = (await browser.get(path)).raise_for_status().text
 
     async with (
-        laptop.up("--yes", "--adopt", "--agent", PROFILE, ECOS_PLANNER=PROFILE, ECOS_REVIEWER=PROFILE) as up,
+        laptop.up("--yes", "--agent", PROFILE, ECOS_PLANNER=PROFILE, ECOS_REVIEWER=PROFILE) as up,
         open_dashboard(up) as (browser, _),
     ):
         await up.says("Nothing can start")
@@ -107,6 +107,8 @@ async def test_sound_plan_has_no_warning_in_the_terminal_on_a_page_or_in_its_thr
         shown["threads"] = read_threads(laptop)
 
     assert "No obstacle was found" in shown["proposal's thread"]
+    assert "Note: ecos does not keep GitHub up to date" in shown["approve --together"]
+    assert "1 note about the set-up</summary>" in shown["/"]
     assert "2 of 2 ready for review" in shown["/"]
     assert "adds a commit that requires" in shown["merge"]
     assert {place: lines for place, text in shown.items() if (lines := WARNING_PATTERN.findall(text))} == {}

@@ -25,7 +25,8 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
     """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
     texts = TEXTS[language]
     names = preflight.repositories
-    warnings = [_render_finding(finding, names, language) for finding in join_repeated_findings(preflight.findings)]
+    findings = join_repeated_findings(preflight.findings)
+    warnings = [_render_finding(finding, names, language) for finding in findings if not finding.problem.is_advice]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
     results = list[Markdown]()
@@ -37,6 +38,7 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
                 has_uncovered=bool(test.uncovered_folders and test.can_be_compared),
             )
             (warnings if test.has_problem else results).append(sentence)
+    results += (_render_finding(finding, names, language) for finding in findings if finding.problem.is_advice)
     warnings = [*dict.fromkeys(warnings)]
     note = texts.preflight(
         repositories=names,
