@@ -9,9 +9,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.oversight.preflight.reported import MAX_ROWS, MAX_TEXT_CHARS, limit_size, select_rows
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import ApiTokenGrant
-from bot.record.plain import to_plain
-from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob, TakeResult
+from bot.runner_api.jobs import OfferedProfile, TakeJob, TakeResult
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
@@ -25,23 +23,12 @@ from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineOrde
 from bot.runner_api.runs import Enroll, Next
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
+from tests.features.oversight.preflight.machine_harness import GRANTED, do_job, take_job
 
 NAME = "gerivdb/WAZAA"
-GRANTED = ApiTokenGrant("ada", agent=True, takes_all_jobs=True)
 BASE = BaseState(BaseTest("kilo", NAME, "main"), "first commit")
 REPORT = MachineReport(commands=(PlannedCommands("kilo", NAME, (), ("make",)),), bases=(BASE,))
 FAILED = BaseTestResult(replace(BASE, test=replace(BASE.test, outcome="failed", detail="make")))
-
-
-def take_job(harness, grant=GRANTED):
-    """Ask for a job as a runner does whose profile is called kilo on its own machine."""
-    profile = OfferedProfile(name="kilo", kinds=("preflight", "base_test", "command_search"))
-    return harness.run(harness.request(grant, TakeJob(runner="far", profiles=(profile,)))).job
-
-
-def do_job(harness, result):
-    report = ReportJob(lease=take_job(harness).lease, result=to_plain(result), is_last=True)
-    assert harness.run(harness.request(GRANTED, report)).is_recorded
 
 
 def check(harness):
