@@ -111,7 +111,8 @@ def test_without_an_adoption_review_merge_and_brief_ask_a_person_for_the_rerun()
     anna = Visitor(harness, "anna")
     plan = f"gerivdb/{harness.plan.replace('#', '/')}"
     assert "until you run failed CI again" in anna.html(f"/preflight/{plan}")
-    assert "press Re-run: " in anna.html(f"/review/{plan}")
+    for page in ("review", "merge"):
+        assert f'press Re-run: <a href="https://github.com/gerivdb/{WEB}/actions/runs/' in anna.html(f"/{page}/{plan}")
 
     request_merge(harness, harness.plan)
     harness.settle()
