@@ -12,9 +12,9 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
 from bot.state.feature_tables.drops import DROPPED_BASES
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.plans import (
     DIGEST_DUE_TIMES,
     FILED_LINES,

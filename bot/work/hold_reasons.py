@@ -7,12 +7,12 @@ from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.action import BLOCKED_LABEL
 from bot.state import repo_settings
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
-from bot.state.feature_tables.held_workflows import find_unapproved_workflows
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
     find_first_member,
 )
+from bot.state.feature_tables.kept_workflows import find_unapproved_workflows
 from bot.text.skills import hash_label_as_skill
 from bot.work.dependencies import DependencyGraph
 from bot.work.reasons import ReasonKind, StatusReason, WorkStatus

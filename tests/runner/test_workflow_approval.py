@@ -13,7 +13,7 @@ from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST_WORKFLOW
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import TOKEN, shop
-from bot.runner.attempt.held_workflows import hold_workflows
+from bot.runner.attempt.kept_workflows import hold_workflows
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner_api import runs

@@ -7,7 +7,7 @@ from bot.basics.frozen import replace
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
-from bot.runner.attempt.held_workflows import hold_workflows
+from bot.runner.attempt.kept_workflows import hold_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.reviewing.mending import MendingRound
 from bot.runner.attempt.reviewing.reviewer import WorkReviewer

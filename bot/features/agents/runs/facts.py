@@ -27,8 +27,8 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.fold.facts import FactFold

@@ -25,7 +25,7 @@ from bot.state.feature_tables.attempts import (
     get_profile_account,
     get_usage_today,
 )
-from bot.state.feature_tables.held_workflows import find_approved_workflows
+from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.repairs import RepairReason, find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State

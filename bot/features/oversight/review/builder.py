@@ -65,8 +65,8 @@ from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.held_workflows import find_approved_workflows
 from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
+from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import (
     CommitResult,

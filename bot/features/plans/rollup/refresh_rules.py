@@ -17,8 +17,8 @@ from bot.state import repo_settings, table
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.holds import HOLD_TABLES
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.taken import find_taken_reason

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.agents.runs.merge_hold import WAITS_TO_MERGE_MESSAGE
+from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE
 from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

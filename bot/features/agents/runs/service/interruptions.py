@@ -4,7 +4,7 @@ from bot.api.caller import Caller
 from bot.features.agents.runs import rules
 from bot.features.agents.runs.joint_rules import find_closed_pull
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.merge_hold import WAITS_TO_MERGE_MESSAGE, would_push_to_held_pull
+from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_held_pull
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause

@@ -26,8 +26,8 @@ from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.joint_runs import list_run_members
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable

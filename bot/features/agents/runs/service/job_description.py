@@ -20,8 +20,8 @@ from bot.state.feature_tables.attempts import (
     Run,
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
-from bot.state.feature_tables.held_workflows import find_approved_workflows
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pin_trials import has_failed_with_pins

@@ -11,7 +11,7 @@ from bot.features.agents.runs.workflows.waiting import find_shown_diffs, group_d
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.record.text import Text
-from bot.state.feature_tables.held_workflows import WorkflowDiff
+from bot.state.feature_tables.kept_workflows import WorkflowDiff
 from bot.text.exact_diff import digest_exact_diff, is_spelled_out
 
 

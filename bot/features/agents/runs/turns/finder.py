@@ -20,9 +20,9 @@ from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES, is_being_closed_unchanged
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
 from bot.state.feature_tables.run_requests import find_script

@@ -11,7 +11,7 @@ from bot.features.agents.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.held_workflows import find_held_workflows
+from bot.state.feature_tables.kept_workflows import find_held_workflows
 from bot.work.status import build_work_for_readers
 from bot.work.stops import find_stopped_plan
 

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.merge_hold import would_push_to_held_pull
+from bot.features.agents.runs.push_guard import would_push_to_held_pull
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_obstacle
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls

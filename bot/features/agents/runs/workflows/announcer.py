@@ -20,7 +20,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Received
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key

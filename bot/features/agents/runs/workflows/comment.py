@@ -14,7 +14,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
 from bot.state.model import State
 from bot.text.escape import format_code_block
 from bot.text.templates import Markdown, MessageTemplates

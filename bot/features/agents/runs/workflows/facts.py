@@ -15,7 +15,7 @@ from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
 from bot.state.feature_tables.claims import Claim
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, HeldWorkflows
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, HeldWorkflows
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State

@@ -2,7 +2,7 @@
 
 from bot.features.agents.runs.workflows import announcer, commands, comment, facts
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
 
 WORKFLOW_APPROVAL = Feature(
     commands=(commands.COMMAND_SPEC,),

@@ -7,7 +7,7 @@ from hashlib import sha256
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.runs.workflows.facts import ShownDiff
-from bot.state.feature_tables.held_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
 from bot.state.model import State
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
