@@ -43,7 +43,7 @@ from bot.webhooks.metrics import BacklogAndRefusalCollector, BacklogSize
 from bot.webhooks.translate import Texts, TranslatedDelivery
 from bot.webhooks.translate.table import has_translator
 
-MIN_REPORTED_HOLD_MS = Duration(5_000)
+MIN_REPORTED_PAUSE_MS = Duration(5_000)
 """Calls to GitHub are reported as held back only if they wait longer than this. Shorter pauses are usual."""
 FULL_IMPORT_RULES_VERSION = 8
 """The first version of the rules in which an import reads assignees, labels and GitHub's own relations."""
@@ -179,7 +179,7 @@ class Replica:
         held_until = {
             f"{'write' if writes else 'read'} {installation}": until
             for (installation, writes), until in context.call_queue.held_until.items()
-            if until > now + MIN_REPORTED_HOLD_MS
+            if until > now + MIN_REPORTED_PAUSE_MS
         }
         return {
             "surveyed": context.has_surveyed,

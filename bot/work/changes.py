@@ -14,7 +14,7 @@ from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS,
 from bot.state.feature_tables.drops import DROPPED_BASES
 from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.plans import (
     DIGEST_DUE_TIMES,
     FILED_LINES,
@@ -51,7 +51,7 @@ _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
     CLAIMS,
     EXPIRED_CLAIM_COUNTS,
     AGENT_RUNS,
-    HELD_WORKFLOWS,
+    KEPT_WORKFLOWS,
     *HOLD_TABLES,
 )
 """The tables in which a change to one item's row affects only that item."""

@@ -13,7 +13,7 @@ from bot.features.agents.runs.operations import APPROVE_WORKFLOWS, LIST_WORKFLOW
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.lab.runs.lab import TOKEN, shop
-from bot.runner.attempt.kept_workflows import hold_workflows
+from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner_api import runs
@@ -78,7 +78,7 @@ async def test_missing_scope_or_diff_that_cannot_be_shown_leaves_the_push_to_a_p
     job = (await machine.claim_issue(AGENT)).job
 
     async def find_ending(diff, paths=(ACTION, CI)):
-        return (await hold_workflows(machine.parts, job, WorkflowsUnapproved("", diff, paths))).ending
+        return (await keep_workflows(machine.parts, job, WorkflowsUnapproved("", diff, paths))).ending
 
     assert await find_ending("+on: push") == "awaits-approval"
     assert await find_ending("x" * (MAX_EXACT_DIFF_CHARS + 1)) == "workflow-files"

@@ -148,7 +148,7 @@ def _choose_answer(
         return MergeAnswer.IN_PART
     if has_warnings:
         return MergeAnswer.WITH_WARNINGS
-    is_waiting = any(held.pull in listed for held in prediction.held) or any(map(_awaits_checks, listed.values()))
+    is_waiting = any(halted.pull in listed for halted in prediction.halted) or any(map(_awaits_checks, listed.values()))
     return MergeAnswer.AFTER_CHECKS if is_waiting else MergeAnswer.YES
 
 

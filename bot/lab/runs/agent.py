@@ -22,7 +22,7 @@ TRIAL = "ecos-trial.txt"
 """The file that the runner's trivial task asks for. That task takes no step of a script."""
 OUTAGE = "gateway-is-down"
 """While FOLDER has this file, each agent fails. One that starts then takes no step of a script."""
-HOLD = "agents-are-held"
+PAUSE_FILE = "agents-are-held"
 """While FOLDER has this file, no agent finishes."""
 REFUSED = "refused-starts"
 """The file with a line for each of those starts."""
@@ -47,7 +47,7 @@ def work(scripts: Path, prompt: str) -> int:
             path.write_bytes(MARKER.sub("", text).encode())
     _edit(step, item)
     deadline = time.monotonic() + step.get("seconds", 0)
-    while (left := deadline - time.monotonic()) > 0 or (scripts / HOLD).exists():
+    while (left := deadline - time.monotonic()) > 0 or (scripts / PAUSE_FILE).exists():
         _say("Working")
         time.sleep(min(left, HEARTBEAT_S) if left > 0 else HEARTBEAT_S)
     if (scripts / OUTAGE).exists():

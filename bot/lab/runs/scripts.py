@@ -59,7 +59,7 @@ class Scripts:
 
     def hold_agents(self, *, is_held: bool) -> None:
         """Keep all agents at work, or let them finish."""
-        self._set_flag(agent.HOLD, is_set=is_held)
+        self._set_flag(agent.PAUSE_FILE, is_set=is_held)
 
     def _set_flag(self, name: str, *, is_set: bool) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)

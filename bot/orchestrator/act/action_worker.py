@@ -93,9 +93,9 @@ class ActionWorker:
                     self._context.scheduler.start(self._run_action(action, own_user))
                     # if the pacer holds this one back, no text is rendered for the next of its kind
                     await self._context.scheduler.yield_control()
-                hold_ends = filter(None, [self._context.freshness.find_end_of_hold()])
+                wait_ends = filter(None, [self._context.freshness.find_end_of_polling_wait()])
                 wake_at = min(
-                    (*self._queue.list_wake_times(), *self._import_worker.list_stall_deadlines(), *hold_ends),
+                    (*self._queue.list_wake_times(), *self._import_worker.list_stall_deadlines(), *wait_ends),
                     default=None,
                 )
             await contact.wait_or_reconnect(self._wake_signal, wake_at)
@@ -133,7 +133,9 @@ class ActionWorker:
 
     def _should_hold_refreshes(self, repo: RepoId) -> bool:
         """Return whether the refreshes in ``repo`` must wait, because ecos is catching up or is importing it."""
-        return bool(self._context.freshness.find_end_of_hold()) or self._import_worker.should_delay_refresh(repo)
+        return bool(self._context.freshness.find_end_of_polling_wait()) or self._import_worker.should_delay_refresh(
+            repo
+        )
 
     async def _run_action(self, action: ActionId, own_user: UserId) -> None:
         """Run one action that is due, and log how it ended."""
@@ -214,7 +216,7 @@ class ActionWorker:
             due_at = max(
                 due_at, compute_earliest_repeat_time(task), compute_earliest_write_time(pending.action, context)
             )
-            if _is_answer_to_question(pending.action) and context.freshness.find_end_of_hold():
+            if _is_answer_to_question(pending.action) and context.freshness.find_end_of_polling_wait():
                 due_at = max(due_at, Instant(context.now + HELD_ANSWER_PAUSE_MS))
         if due_at > context.now:
             return due_at

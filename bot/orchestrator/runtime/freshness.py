@@ -96,7 +96,7 @@ class FreshnessTracker:
         self._machine_clock = machine_clock
         self._machine_clock_offset: int | None = None
         self._resumed_at = Instant(0)
-        self._has_released_hold = False
+        self._has_ended_polling_wait = False
         self._reset_progress(Instant(0))
 
     @property
@@ -158,7 +158,7 @@ class FreshnessTracker:
         has_failed_import = self._is_waiting_for_import(repo) and self._find_import_failure(repo) is not None
         return (has_failed_import and not self._context.contact.is_offline) or self._is_failing_persistently(repo)
 
-    def find_end_of_hold(self) -> Instant | None:
+    def find_end_of_polling_wait(self) -> Instant | None:
         """Return the latest time until which roll-ups, labels and checks wait for polling, or None if they
         need not wait.
 
@@ -166,14 +166,14 @@ class FreshnessTracker:
         """
         context = self._context
         end = Instant(self.since + MAX_WAIT_FOR_POLLING)
-        if not context.contact.is_polling_only or self._has_released_hold or context.now >= end:
+        if not context.contact.is_polling_only or self._has_ended_polling_wait or context.now >= end:
             return None
-        self._has_released_hold = all(
+        self._has_ended_polling_wait = all(
             repo in context.contact.poll_failures or (repo in self._read_repos and repo not in self._undecided_causes)
             for repo in context.state.repositories
             if can_repo_change(repo, context.state)
         )
-        return None if self._has_released_hold else end
+        return None if self._has_ended_polling_wait else end
 
     def is_read(self, repo: RepoId | None) -> bool:
         """Return whether the log has what changed in ``repo`` before :attr:`since`. None stands for all
@@ -265,7 +265,7 @@ class FreshnessTracker:
         self._since = since
         self._read_repos: set[RepoId | None] = set()
         self._undecided_causes = defaultdict[RepoId, list[str]](list)
-        self._has_released_hold = False
+        self._has_ended_polling_wait = False
 
     def _detect_sleep(self) -> None:
         """Detect that the machine has slept, and if so, move the context's ``active_since`` to now.

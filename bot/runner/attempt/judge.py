@@ -7,7 +7,7 @@ from bot.basics.frozen import replace
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
-from bot.runner.attempt.kept_workflows import hold_workflows
+from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.reviewing.mending import MendingRound
 from bot.runner.attempt.reviewing.reviewer import WorkReviewer
@@ -98,7 +98,7 @@ class WorkJudge:
             await self._claim.ensure_still_valid()
             return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
         except WorkflowsUnapproved as refusal:
-            return await hold_workflows(self._parts, self._job, refusal)
+            return await keep_workflows(self._parts, self._job, refusal)
         finally:
             await self._branch_lock.release()
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")

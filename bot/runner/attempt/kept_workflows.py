@@ -14,7 +14,7 @@ from bot.runner_api.runs import RunnerJob
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 
 
-async def hold_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> AttemptResult:
+async def keep_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> AttemptResult:
     if obstacle := await _find_obstacle_to_approval(parts, job, refusal):
         return AttemptResult(AgentAttemptEnding.WORKFLOW_FILES, f"{obstacle}, and {refusal}")
     command = f'ecos approve --workflows "{job.item}"'

@@ -20,7 +20,7 @@ class WorkflowDiff:
 
 
 @dataclass(frozen=True, slots=True)
-class HeldWorkflows:
+class KeptWorkflows:
     """Work that a runner keeps until a person has approved its ``diff``."""
 
     diff: WorkflowDiff
@@ -35,28 +35,28 @@ class HeldWorkflows:
     approved_at: Instant | None = None
 
 
-HELD_WORKFLOWS = FeatureTable("held-workflows", IssueId, HeldWorkflows)
+KEPT_WORKFLOWS = FeatureTable("held-workflows", IssueId, KeptWorkflows)
 
 
-def find_held_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
+def find_kept_workflows(issue: IssueId, state: State) -> KeptWorkflows | None:
     """Return the kept work of ``issue``, approved or not, unless something else has been asked for since."""
-    held = HELD_WORKFLOWS.of(state).get(issue)
-    if held is None or (snapshot := state.items.get(issue)) is None:
+    kept = KEPT_WORKFLOWS.of(state).get(issue)
+    if kept is None or (snapshot := state.items.get(issue)) is None:
         return None
-    if snapshot.state is not ItemState.OPEN or (snapshot.title, snapshot.body) != held.issue_text:
+    if snapshot.state is not ItemState.OPEN or (snapshot.title, snapshot.body) != kept.issue_text:
         return None
-    if held.repaired_pull is None:
-        return held
-    causes = list_repair_causes(held.repaired_pull, state)
-    has_new_remark = any(cause.flaw.value in REMARK_REASONS and cause.at > held.began for cause in causes)
-    return held if causes and not has_new_remark else None
+    if kept.repaired_pull is None:
+        return kept
+    causes = list_repair_causes(kept.repaired_pull, state)
+    has_new_remark = any(cause.flaw.value in REMARK_REASONS and cause.at > kept.began for cause in causes)
+    return kept if causes and not has_new_remark else None
 
 
-def find_unapproved_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
-    held = find_held_workflows(issue, state)
-    return held if held and held.approved_at is None else None
+def find_unapproved_workflows(issue: IssueId, state: State) -> KeptWorkflows | None:
+    kept = find_kept_workflows(issue, state)
+    return kept if kept and kept.approved_at is None else None
 
 
-def find_approved_workflows(issue: IssueId, state: State) -> HeldWorkflows | None:
-    held = find_held_workflows(issue, state)
-    return held if held and held.approved_at is not None else None
+def find_approved_workflows(issue: IssueId, state: State) -> KeptWorkflows | None:
+    kept = find_kept_workflows(issue, state)
+    return kept if kept and kept.approved_at is not None else None

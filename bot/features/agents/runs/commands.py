@@ -13,7 +13,7 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.claims.facts import ClaimEnded, End
 from bot.features.agents.claims.messages import WorkRefusalReason, WorkRefused
-from bot.features.agents.runs.facts import RunHeld
+from bot.features.agents.runs.facts import RunLeftToPerson
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -84,7 +84,7 @@ def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> Comma
     if not is_open_issue_in_served_repo(item, state):
         return CommandAnswer(WorkRefused(item, WorkRefusalReason.NO_WORK))
     ended = (ClaimEnded(item, End.REMOVED),) if is_claimed_by_runner(item, state) else ()
-    return CommandAnswer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
+    return CommandAnswer(RunStopped(item), (*ended, RunLeftToPerson(item, InterventionReason.STOPPED)))
 
 
 def _list_read_keys(command: Stop, thread: IssueId | None, state: State) -> Iterator[str]:

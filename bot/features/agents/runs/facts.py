@@ -28,7 +28,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, WorkflowDiff
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.fold.facts import FactFold
@@ -219,7 +219,7 @@ class BaseTried(Fact):
 
 
 @kind("run-held")
-class RunHeld(Fact):
+class RunLeftToPerson(Fact):
     """Runners must leave ``item`` alone until a person acts, for the reason ``need``."""
 
     item: IssueId
@@ -271,8 +271,8 @@ def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: In
     attempt = replace(fact.attempt, token=index)
     attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
-    if (held := HELD_WORKFLOWS.of(branch).get(fact.item)) and held.approved_at is None:
-        HELD_WORKFLOWS.drop(branch, fact.item, index)  # Something else was asked for, or nothing would have begun.
+    if (kept := KEPT_WORKFLOWS.of(branch).get(fact.item)) and kept.approved_at is None:
+        KEPT_WORKFLOWS.drop(branch, fact.item, index)  # Something else was asked for, or nothing would have begun.
     account = get_profile_account(attempt.profile, branch)
     running = (*account.running, replace(fact.booking, token=index))
     account = replace(account, declared=fact.booking.declared, running=running)
@@ -293,8 +293,8 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
-    if fact.pull and fact.item in HELD_WORKFLOWS.of(branch):
-        HELD_WORKFLOWS.drop(branch, fact.item, index)
+    if fact.pull and fact.item in KEPT_WORKFLOWS.of(branch):
+        KEPT_WORKFLOWS.drop(branch, fact.item, index)
         counts_today = fact.time > 0  # The day has counted the attempt that did the approved work.
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
@@ -396,7 +396,7 @@ def _fold_base_tried(branch: State, fact: BaseTried, index: Index, now: Instant)
     PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
 
 
-def _fold_run_held(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
+def _fold_run_left_to_person(branch: State, fact: RunLeftToPerson, index: Index, now: Instant) -> None:
     run = AGENT_RUNS.of(branch).get(fact.item, Run(now))
     AGENT_RUNS.put(branch, fact.item, replace(run, need=fact.need), index)
 
@@ -415,6 +415,6 @@ FOLDS = (
     FactFold(AttemptCharged, _fold_attempt_charged),
     FactFold(AttemptGivenBack, _fold_attempt_given_back),
     FactFold(BaseTried, _fold_base_tried),
-    FactFold(RunHeld, _fold_run_held),
+    FactFold(RunLeftToPerson, _fold_run_left_to_person),
     FactFold(LimitsChosen, _fold_limits_chosen),
 )

@@ -30,7 +30,7 @@ from bot.features.agents.runs.facts import (
     EndCalled,
     LimitsCalled,
     LimitsChosen,
-    RunHeld,
+    RunLeftToPerson,
     StartCalled,
     apply_attempt_end,
     prepare_run,
@@ -42,7 +42,7 @@ from bot.features.agents.runs.repair_triggers import list_repair_triggers
 from bot.features.agents.runs.reviews.rules import charge_lost_review
 from bot.features.agents.runs.turns.batches import select_deciding_runs
 from bot.features.agents.runs.turns.guard import StartGuard
-from bot.features.agents.runs.workflows.facts import decide_hold
+from bot.features.agents.runs.workflows.facts import decide_to_keep_workflows
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -209,7 +209,7 @@ def _decide_question(
     """
     if call.question is None or call.need is not need or call.item != item:
         return EMPTY_DECISION
-    facts = RunHeld(item, need), QuestionAsked(item, by, call.question)
+    facts = RunLeftToPerson(item, need), QuestionAsked(item, by, call.question)
     return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
 
 
@@ -369,7 +369,7 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         after_end = situation.with_facts_applied((ended,)).known
         return Decision((ended, *replies.settle_remarks(item, claim.pull, after_end, situation.now)))
     release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
-    release_facts += tuple(decide_hold(call, booking, claim, state))
+    release_facts += tuple(decide_to_keep_workflows(call, booking, claim, state))
     need = find_need_after_attempt(ended, booking, state, situation.now)
     return Decision((ended, *release_facts, *_doubt_failures(ended, state, situation.now))) + (
         _decide_question(call, need, claim.holder, item) if need else EMPTY_DECISION

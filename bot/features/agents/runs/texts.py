@@ -71,7 +71,8 @@ LOG_DESCRIPTIONS = (
         facts.BaseTried, lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}"
     ),
     LogDescription(
-        facts.RunHeld, lambda fact, log: f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}"
+        facts.RunLeftToPerson,
+        lambda fact, log: f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}",
     ),
     LogDescription(facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"),
 )

@@ -204,7 +204,7 @@ class _ProposalRenderer:
         if not (issues or only_repeats or any(entry.why for entry in verified.left_out)):
             return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
         issues, written = self._complete_issues(issues, verified.left_out)
-        if hold_reasons := [*self._list_reasons_to_hold_plan()]:
+        if reasons_to_hold := [*self._list_reasons_to_hold_plan()]:
             unticked_keys = [issue.key for issue in written]
         needs = {checked.issue.key: checked.waits_for for checked in issues}
         opening = (
@@ -216,7 +216,7 @@ class _ProposalRenderer:
             *self._warn_of_external_urls(issues),
             *self._explain_missing_copies(issues),
             *self._describe_ticked_tasks(issues),
-            *hold_reasons,
+            *reasons_to_hold,
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
         repeated = {

@@ -18,7 +18,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
 from bot.state.feature_tables.holds import HOLD_TABLES
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.taken import find_taken_reason
@@ -74,7 +74,7 @@ def _find_items_with_changed_holder(changes: DecisionChanges) -> Iterator[IssueI
     before = changes.before
     after = changes.after
     items = {issue for pull in changes.faces for issue in list_issues_closed_by(pull, after)}
-    for holding in (*CLAIM_TABLES, *HOLD_TABLES, HELD_WORKFLOWS, REMOVED_WORK):
+    for holding in (*CLAIM_TABLES, *HOLD_TABLES, KEPT_WORKFLOWS, REMOVED_WORK):
         items.update(holding.find_changed_keys(before, after))
     return (issue for issue in items if find_taken_reason(issue, before) != find_taken_reason(issue, after))
 

@@ -7,7 +7,7 @@ which holds nothing back. So no two wait for each other.
 from collections.abc import Collection, Iterator
 
 from bot.basics.vocabulary import HOUR, IssueId
-from bot.features.pulls.merging.candidate import Hold, MergeCandidate, UpdateBranch
+from bot.features.pulls.merging.candidate import Halt, MergeCandidate, UpdateBranch
 from bot.features.pulls.merging.check_guard import CHECK_OVERDUE_AFTER
 from bot.features.pulls.merging.dependencies import select_prerequisites
 from bot.state.feature_tables.landings import LANDINGS
@@ -19,14 +19,14 @@ MAX_TURN = HOUR
 """How long a test or a check that does not end holds up the unrelated pull requests of its base."""
 
 
-def judge_queue(candidate: MergeCandidate, step: Hold | UpdateBranch, related: Collection[IssueId]) -> Hold | None:
+def judge_queue(candidate: MergeCandidate, step: Halt | UpdateBranch, related: Collection[IssueId]) -> Halt | None:
     """Return the wait for another merge that would outdate ``step``, which is a test or an update."""
     for request, other in reversed(list(_list_earlier_on_base(candidate))):
         if other.pull not in related:
             if _is_advancing(request, other, candidate):
-                return Hold(MergeStage.WAITING, MergeNote(MergeCause.QUEUED, items=(other.pull,)))
+                return Halt(MergeStage.WAITING, MergeNote(MergeCause.QUEUED, items=(other.pull,)))
         elif request.entry == candidate.request.entry and not _is_needed_in_advance(candidate, step):
-            return Hold(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=(other.pull,)))
+            return Halt(MergeStage.WAITING, MergeNote(MergeCause.TURN, items=(other.pull,)))
     return None
 
 
@@ -42,7 +42,7 @@ def _list_earlier_on_base(candidate: MergeCandidate) -> Iterator[tuple[MergeRequ
                 yield request, other
 
 
-def _is_needed_in_advance(candidate: MergeCandidate, step: Hold | UpdateBranch) -> bool:
+def _is_needed_in_advance(candidate: MergeCandidate, step: Halt | UpdateBranch) -> bool:
     """Return whether related pull requests need ``step`` before their merge: a first test, or that of a dependent."""
     if isinstance(step, UpdateBranch):
         return False

@@ -9,7 +9,7 @@ from bot.state.feature_tables.merges import MergeNote, MergeRequest, MergeStage,
 
 
 @dataclass(frozen=True, slots=True)
-class Hold:
+class Halt:
     """The answer that a pull request is not merged now. It waits in the stage ``WAITING``, and stops in any other."""
 
     stage: MergeStage
@@ -20,7 +20,7 @@ class Hold:
         return self.stage is MergeStage.WAITING
 
 
-WAIT = Hold(MergeStage.WAITING)
+WAIT = Halt(MergeStage.WAITING)
 """A wait that ends by itself in a moment, and so needs no explanation."""
 
 
@@ -56,7 +56,7 @@ class UpdateBranch:
     """The step that has GitHub merge the base into a branch that must be up to date."""
 
 
-NextStep = Hold | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
+NextStep = Halt | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
 
 
 @dataclass(frozen=True, slots=True)

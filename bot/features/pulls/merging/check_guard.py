@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 
 from bot.basics.vocabulary import Duration, Instant
-from bot.features.pulls.merging.candidate import WAIT, Hold
+from bot.features.pulls.merging.candidate import WAIT, Halt
 from bot.features.pulls.merging.check_reports import STATES_THAT_MEET_RULES, PullChecks
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts
 from bot.state.check_judge import (
@@ -24,7 +24,7 @@ CHECK_OVERDUE_AFTER = Duration(60_000)
 """After this time, a check that has not come is named even while others run."""
 
 
-def find_check_hold(facts: PullFacts, merge: MergeFacts) -> Hold | None:
+def find_check_halt(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
     if merge.request.ignores_checks(facts.pinned):
         return None
@@ -44,7 +44,7 @@ def find_check_hold(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     return WAIT if may_be_too_early and not report.passed else None
 
 
-def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Hold | None:
+def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Decide from GitHub's ``mergeable_state`` whether to wait or to stop. ``None`` allows the merge.
 
     ecos obeys the branch's rules itself, since GitHub would let an administrator's token bypass them.
@@ -52,25 +52,25 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Hold | None:
     shown = facts.shown
     checks = facts.checks
     if shown.mergeable_state == "behind":
-        return WAIT if facts.pinned.may_update else Hold(MergeStage.BEHIND)
+        return WAIT if facts.pinned.may_update else Halt(MergeStage.BEHIND)
     if shown.mergeable_state == "blocked":
-        hold = judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
+        halt = judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
         # A failed check that is run again may still lift the block.
-        failure = find_check_hold(facts, merge) if hold.note and checks.report.failed else None
-        return failure if failure and failure.is_wait else hold
+        failure = find_check_halt(facts, merge) if halt.note and checks.report.failed else None
+        return failure if failure and failure.is_wait else halt
     if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.ignores_checks(facts.pinned):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
     return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
 
 
-def judge_merge_state_in_advance(facts: PullFacts, merge: MergeFacts) -> Hold | None:
+def judge_merge_state_in_advance(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Return what GitHub has against a pull request, as far as its unmerged dependencies cannot be the cause."""
-    hold = judge_merge_state(facts, merge)
+    halt = judge_merge_state(facts, merge)
     if not (facts.checks.results.open_gates or facts.is_built_on_unseen_code):
-        return None if hold == WAIT else hold
+        return None if halt == WAIT else halt
     # ecos's own gate, or a check that lacks the dependency, may be all that GitHub objects to.
-    is_rule_unmet = hold == Hold(MergeStage.PROTECTED) and facts.checks.report.outcome is CheckOutcome.PASSED
-    return hold if is_rule_unmet or hold == Hold(MergeStage.BEHIND) else None
+    is_rule_unmet = halt == Halt(MergeStage.PROTECTED) and facts.checks.report.outcome is CheckOutcome.PASSED
+    return halt if is_rule_unmet or halt == Halt(MergeStage.BEHIND) else None
 
 
 def list_final_failures(report: CheckReport, dependency_merged_at: Instant) -> list[CheckResult]:
@@ -91,7 +91,7 @@ def _list_checks_that_may_start(facts: PullFacts, now: Instant) -> list[CheckRes
     return [check for check in results if check.key not in started]
 
 
-def _judge_failures(facts: PullFacts) -> Hold:
+def _judge_failures(facts: PullFacts) -> Halt:
     """Stop for the failed checks, unless all of them are run again."""
     checks = facts.checks
     failed = list_final_failures(checks.report, facts.dependency_merged_at)
@@ -106,10 +106,10 @@ def _judge_failures(facts: PullFacts) -> Hold:
         cause = MergeCause.CHECKS_UNFINISHED
     else:
         cause = MergeCause.CHECKS_FAILED
-    return Hold(MergeStage.CHECKS_FAILED, MergeNote(cause, list_check_names(failed)))
+    return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, list_check_names(failed)))
 
 
-def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Hold:
+def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Halt:
     """Wait while a required check may still lift GitHub's block, and otherwise stop."""
     report = checks.report
     running = [check for check in checks.results.checks if check.outcome is CheckOutcome.RUNNING]
@@ -123,7 +123,7 @@ def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Hold:
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
     unmet = list_check_names([*_list_failed_required(checks), *absent])
     note = MergeNote(MergeCause.REQUIRED_CHECKS_FAILED, unmet) if unmet else None
-    return Hold(MergeStage.PROTECTED, note)
+    return Halt(MergeStage.PROTECTED, note)
 
 
 def _is_overdue(facts: PullFacts, merge: MergeFacts) -> bool:
@@ -143,6 +143,6 @@ def _select_required(results: Iterable[CheckResult], checks: PullChecks) -> list
     return [check for check in results if check.key in required]
 
 
-def _wait_for(cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()) -> Hold:
+def _wait_for(cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()) -> Halt:
     note = MergeNote(cause, list_check_names(awaited), running_checks=list_check_names(running))
-    return Hold(MergeStage.WAITING, note)
+    return Halt(MergeStage.WAITING, note)

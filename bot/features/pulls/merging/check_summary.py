@@ -43,10 +43,10 @@ async def fetch_check_summary(pull: IssueId, audience: Audience, send: Send) -> 
 
 def _is_block_final(checks: PullChecks) -> bool:
     """Tell whether a merge would stop at GitHub's block. It first waits for expected checks, and for reruns."""
-    hold = judge_blocked(checks, is_overdue=True)
+    halt = judge_blocked(checks, is_overdue=True)
     report = checks.report
-    is_due_to_checks = hold.note is not None and bool(report.failed or report.missing)
-    return not (hold.is_wait or is_due_to_checks)
+    is_due_to_checks = halt.note is not None and bool(report.failed or report.missing)
+    return not (halt.is_wait or is_due_to_checks)
 
 
 def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckSummary:

@@ -27,7 +27,7 @@ from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.prediction import fetch_prediction
-from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut
+from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut
 from bot.features.pulls.merging.remote_repository import MergeablePull, find_remote_repository
 from bot.features.pulls.merging.replies import (
     LongListRefused,
@@ -37,7 +37,7 @@ from bot.features.pulls.merging.replies import (
     MergeRefused,
     MergeUnconfirmed,
     ReleaseRefused,
-    foresee_holds,
+    foresee_halts,
 )
 from bot.features.pulls.merging.rules import list_cancellations
 from bot.features.pulls.merging.selection import find_open_pulls
@@ -119,7 +119,7 @@ class MergeListed(FeatureDetail):
     """Whether the person may write in the repository of each of these pull requests."""
     caveats: tuple[ObservedFinding, ...] = ()
     is_merged: bool = False
-    held: tuple[HeldPull, ...] = ()
+    held: tuple[HaltedPull, ...] = ()
     has_unseen_warning: bool = False
     """Whether the thread lacked one of the list's warnings before the comment."""
     has_wrong_release: bool = False
@@ -298,7 +298,7 @@ async def _read_listing(
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
     pulls = add_outside_users(pulls, state, audience.can_name_repo)
-    shown = foresee_holds(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.held)
+    shown = foresee_halts(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.halted)
     warnings = await _read_warnings(MergeScope(shown, listing.observed), item, asked, asking)
     keys = list_warning_keys(shown, warnings, audience)
     has_unseen_warning = bool(keys and keys - await fetch_shown_warnings(written, state, send))
@@ -309,7 +309,7 @@ async def _read_listing(
         may_write=may_write,
         caveats=_store_cited_words(listing, item, asked, texts),
         is_merged=listing.is_merged,
-        held=prediction.held,
+        held=prediction.halted,
         has_unseen_warning=has_unseen_warning,
     )
     reply = MergeAccepted(shown, listed.left_out, listed.caveats)
@@ -436,7 +436,7 @@ def _accept_request(
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
     shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
-    shown = foresee_holds(shown, listed.held)
+    shown = foresee_halts(shown, listed.held)
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     earlier = MERGE_REQUESTS.of(situation.known).get(item)
     # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.

@@ -94,10 +94,10 @@ def _recheck_own_stop(pinned: PinnedPull, prediction: MergePrediction, state: St
     may_be_for_pins = pinned.note is None and pinned.stage in (MergeStage.DEPENDENCY, MergeStage.EXPIRED)
     if may_be_for_pins and find_pin_obstacle(pull, pinned.head, state):
         return None
-    held = next((held for held in prediction.held if held.pull == pull), None)
-    if held and held.stage is not MergeStage.WAITING:
-        return StopRecheck(held.stage, held.note)
-    has_own_wait = held and held.note and held.note.cause not in _WAITS_FOR_OTHERS
+    halted = next((halted for halted in prediction.halted if halted.pull == pull), None)
+    if halted and halted.stage is not MergeStage.WAITING:
+        return StopRecheck(halted.stage, halted.note)
+    has_own_wait = halted and halted.note and halted.note.cause not in _WAITS_FOR_OTHERS
     # A check that runs again may fail again, and one that is awaited may never come.
     return None if has_own_wait and pinned.stage in _STAGES_ABOUT_CHECKS else NO_STOP
 

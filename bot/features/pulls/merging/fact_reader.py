@@ -4,7 +4,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.base_merge import merges_only_base
 from bot.features.pulls.merging.base_queue import judge_queue
-from bot.features.pulls.merging.candidate import AnnouncedCommit, Hold, MergeCandidate, NextStep, UpdateBranch
+from bot.features.pulls.merging.candidate import AnnouncedCommit, Halt, MergeCandidate, NextStep, UpdateBranch
 from bot.features.pulls.merging.check_reports import fetch_pull_checks
 from bot.features.pulls.merging.dependencies import evaluate_gate_after, list_items_finished_by, list_merge_obstacles
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues
@@ -116,9 +116,9 @@ def _convert_pull(remote_pull: MergeablePull) -> PullState:
     )
 
 
-async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Hold | None:
-    own_hold = await judge_merge_test(candidate, send, base_commit)
-    return own_hold or await judge_user_tests(candidate, send, base_commit)
+async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Halt | None:
+    own_halt = await judge_merge_test(candidate, send, base_commit)
+    return own_halt or await judge_user_tests(candidate, send, base_commit)
 
 
 async def _take_last_look(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:

@@ -9,10 +9,10 @@ from itertools import takewhile
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinStage
-from bot.features.pulls.merging.candidate import WAIT, Hold, MarkReady, Merged, NextStep, ReadyToMerge, UpdateBranch
+from bot.features.pulls.merging.candidate import WAIT, Halt, MarkReady, Merged, NextStep, ReadyToMerge, UpdateBranch
 from bot.features.pulls.merging.check_guard import (
     CHECKS_GRACE_PERIOD,
-    find_check_hold,
+    find_check_halt,
     judge_merge_state,
     judge_merge_state_in_advance,
     list_final_failures,
@@ -41,24 +41,24 @@ def find_next_step(pull: IssueId, merge: MergeFacts) -> NextStep | Unread:
     return _take_first(_iter_findings(merge.pulls[pull], merge, minds_related=True))
 
 
-def judge_merge(merge: MergeFacts) -> dict[IssueId, Hold | None]:
+def judge_merge(merge: MergeFacts) -> dict[IssueId, Halt | None]:
     """Return for each waiting pull request, in order, where it will stop or what it will wait for.
 
-    One without a hold merges, unless something changes, or a fact that was not read holds it.
+    One without a halt merges, unless something changes, or a fact that was not read holds it.
     """
-    own_holds = {pinned.pull: _list_lasting_holds(pinned.pull, merge) for pinned in merge.request.waiting_pulls}
-    holds = _find_stops(own_holds, merge)
-    slow = [pull for pull, found in own_holds.items() if found and not _is_turn(found[0])]
-    for pull, found in own_holds.items():
-        if pull in holds:
+    own_halts = {pinned.pull: _list_lasting_halts(pinned.pull, merge) for pinned in merge.request.waiting_pulls}
+    halts = _find_stops(own_halts, merge)
+    slow = [pull for pull, found in own_halts.items() if found and not _is_turn(found[0])]
+    for pull, found in own_halts.items():
+        if pull in halts:
             continue
-        if own_wait := next((hold for hold in found if not _is_turn(hold)), None):
-            holds[pull] = own_wait
-        elif awaited := [other for other in merge.pulls[pull].awaited if other in holds]:
-            holds[pull] = _build_hold(MergeStage.WAITING, MergeCause.TURN, *awaited)
+        if own_wait := next((halt for halt in found if not _is_turn(halt)), None):
+            halts[pull] = own_wait
+        elif awaited := [other for other in merge.pulls[pull].awaited if other in halts]:
+            halts[pull] = _build_halt(MergeStage.WAITING, MergeCause.TURN, *awaited)
         elif slow and (pending := [other for other in list_related_pulls(pull, merge) if other in slow]):
-            holds[pull] = _build_hold(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pending[0])
-    return {pull: holds.get(pull) for pull in own_holds}
+            halts[pull] = _build_halt(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pending[0])
+    return {pull: halts.get(pull) for pull in own_halts}
 
 
 def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
@@ -71,23 +71,23 @@ def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
     return [other for other in waiting if other in related and other != pull]
 
 
-def _list_lasting_holds(pull: IssueId, merge: MergeFacts) -> list[Hold]:
-    """List the holds of ``pull`` itself that last longer than a moment."""
+def _list_lasting_halts(pull: IssueId, merge: MergeFacts) -> list[Halt]:
+    """List the halts of ``pull`` itself that last longer than a moment."""
     facts = merge.pulls[pull]
     findings = takewhile(lambda found: not isinstance(found, Merged), _iter_findings(facts, merge, minds_related=False))
     # The wait for pins has no note, although it takes a test, and may take a release.
     is_at_pins = facts.pin_stage not in (None, PinStage.UNMERGED) and not facts.awaited
-    return [hold for hold in findings if isinstance(hold, Hold) and (hold != WAIT or is_at_pins)]
+    return [halt for halt in findings if isinstance(halt, Halt) and (halt != WAIT or is_at_pins)]
 
 
-def _find_stops(own_holds: Mapping[IssueId, list[Hold]], merge: MergeFacts) -> dict[IssueId, Hold]:
+def _find_stops(own_halts: Mapping[IssueId, list[Halt]], merge: MergeFacts) -> dict[IssueId, Halt]:
     """Find the pull requests that will stop, for a cause of their own or because another does."""
-    stops: dict[IssueId, Hold] = {}
-    further = {pull: next((hold for hold in found if not hold.is_wait), None) for pull, found in own_holds.items()}
+    stops: dict[IssueId, Halt] = {}
+    further = {pull: next((halt for halt in found if not halt.is_wait), None) for pull, found in own_halts.items()}
     while any(further.values()):
         stops.update((pull, stop) for pull, stop in further.items() if stop)
         stages = {pull: stop.stage for pull, stop in stops.items()}
-        further = {pull: _judge_stopped_others(merge.pulls[pull], stages) for pull in own_holds if pull not in stops}
+        further = {pull: _judge_stopped_others(merge.pulls[pull], stages) for pull in own_halts if pull not in stops}
     return stops
 
 
@@ -100,14 +100,14 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
     if facts.dropped:
         yield from _iter_dropped_work(facts)
     yield _require(facts, Reading.RIGHTS)
-    yield Hold(facts.refusal) if facts.refusal else None
+    yield Halt(facts.refusal) if facts.refusal else None
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
-        yield Hold(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
+        yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
     # A test with a library whose branch is red would start a repair of correct code.
     yield _require(facts, Reading.LANDINGS)
-    landing_holds = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
-    yield min(filter(None, landing_holds), key=lambda hold: hold.is_wait, default=None)
+    landing_halts = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
+    yield min(filter(None, landing_halts), key=lambda halt: halt.is_wait, default=None)
     # The test comes before the other waits, since the pull requests that it depends on wait for it too.
     yield _require(facts, Reading.TEST)
     if facts.test and facts.test.is_wait:
@@ -119,7 +119,7 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
     yield from _iter_content_findings(facts)
     yield from _iter_check_findings(facts, merge)
     yield from _iter_left_out_dependents(facts, merge)
-    turn = _build_hold(MergeStage.WAITING, MergeCause.TURN, *facts.awaited) if facts.awaited else facts.queue
+    turn = _build_halt(MergeStage.WAITING, MergeCause.TURN, *facts.awaited) if facts.awaited else facts.queue
     if minds_related and not turn:
         yield from _iter_related_findings(facts, merge)
     yield from _iter_dropped_work(facts)
@@ -134,62 +134,62 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     shown = facts.shown
     yield _require(facts, Reading.PULL)
     if shown.base != pinned.base:  # Also a merge into that branch finishes nothing.
-        yield Hold(MergeStage.RETARGETED)
+        yield Halt(MergeStage.RETARGETED)
     if shown.merge_commit is not None:
         yield Merged(shown.merge_commit)
     if not shown.is_open:
-        yield Hold(MergeStage.CLOSED)
+        yield Halt(MergeStage.CLOSED)
     if shown.head != pinned.head:
         yield _require(facts, Reading.NEW_COMMIT)
-        yield facts.announced or Hold(MergeStage.NEW_COMMIT)
+        yield facts.announced or Halt(MergeStage.NEW_COMMIT)
     if shown.mergeable is False:
-        yield Hold(MergeStage.CONFLICT)
+        yield Halt(MergeStage.CONFLICT)
     if pinned.stage is not MergeStage.WAITING:
-        yield Hold(pinned.stage, pinned.note)
+        yield Halt(pinned.stage, pinned.note)
     if not merge.is_on:
-        yield Hold(MergeStage.TURNED_OFF)
+        yield Halt(MergeStage.TURNED_OFF)
     if merge.now >= merge.request.at + REQUEST_LIFETIME:
-        yield Hold(MergeStage.EXPIRED, pinned.note)
+        yield Halt(MergeStage.EXPIRED, pinned.note)
     if facts.is_overruled:
-        yield Hold(MergeStage.CHANGES_REQUESTED)
+        yield Halt(MergeStage.CHANGES_REQUESTED)
     yield _judge_stopped_others(facts, merge.stopped_stages)
     yield _require(facts, Reading.OBSTACLES)
     if facts.has_unmet_obstacle:
-        yield Hold(MergeStage.DEPENDENCY)
+        yield Halt(MergeStage.DEPENDENCY)
 
 
-def _judge_stopped_others(facts: PullFacts, stopped: Mapping[IssueId, MergeStage]) -> Hold | None:
+def _judge_stopped_others(facts: PullFacts, stopped: Mapping[IssueId, MergeStage]) -> Halt | None:
     """Stop a pull request if one that depends on it has stopped, or one that it needs will not merge first."""
     if dependents := [pull for pull in stopped if pull in facts.dependents]:
         cause = min(dependents, key=lambda pull: stopped[pull] is MergeStage.DEPENDENCY)
-        return _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_STOPPED, cause)
+        return _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_STOPPED, cause)
     needed = [pull for pull in facts.needs if pull in stopped or pull not in facts.awaited]
-    return _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENCY_STOPPED, *needed) if needed else None
+    return _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENCY_STOPPED, *needed) if needed else None
 
 
 def _iter_dropped_work(facts: PullFacts) -> _Findings:
     yield _require(facts, Reading.DROPPED_WORK)
     if facts.dropped:  # No option overrides this.
-        yield _build_hold(MergeStage.CANCELLED, MergeCause.DROPPED_WORK, *facts.dropped)
+        yield _build_halt(MergeStage.CANCELLED, MergeCause.DROPPED_WORK, *facts.dropped)
 
 
-def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Hold | None:
+def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Hold a pull request until the default branch into which its dependency was ``merged`` is fine."""
     findings = landing.findings
 
-    def build_hold(stage: MergeStage, cause: MergeCause) -> Hold:
-        return Hold(stage, MergeNote(cause, findings.checks, (merged,), findings.commit))
+    def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:
+        return Halt(stage, MergeNote(cause, findings.checks, (merged,), findings.commit))
 
     if findings.health is BranchHealth.UNREAD:
         return WAIT
     if merge.request.ignores_checks(facts.pinned):
         return None
     if findings.health is BranchHealth.RED:
-        return build_hold(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
+        return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
     if landing.was_overtaken and merge.request.entry < landing.entry:
-        return build_hold(MergeStage.DEPENDENCY, MergeCause.BRANCH_UNTESTED)
+        return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_UNTESTED)
     if findings.health is BranchHealth.PENDING:
-        return build_hold(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
+        return build_halt(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
     return None
 
 
@@ -199,14 +199,14 @@ def _iter_content_findings(facts: PullFacts) -> _Findings:
         yield _require(facts, Reading.DEPENDENCIES)
         yield WAIT if facts.has_open_dependency else None
     if facts.is_head_unread:
-        yield _build_hold(MergeStage.WAITING, MergeCause.BRANCH_UNREAD)
+        yield _build_halt(MergeStage.WAITING, MergeCause.BRANCH_UNREAD)
     if facts.emptied_issues:
-        yield _build_hold(MergeStage.WAITING, MergeCause.WORK_REMOVED, *facts.emptied_issues)
+        yield _build_halt(MergeStage.WAITING, MergeCause.WORK_REMOVED, *facts.emptied_issues)
     # Not even --despite-checks merges a commit that may pin a version without the code that it uses.
     if facts.awaits_pin_repair and facts.awaited:
-        yield _build_hold(MergeStage.CHECKS_FAILED, MergeCause.PINS_FAILED)
+        yield _build_halt(MergeStage.CHECKS_FAILED, MergeCause.PINS_FAILED)
     if facts.pin_stage is PinStage.FAILS:
-        yield Hold(MergeStage.DEPENDENCY)
+        yield Halt(MergeStage.DEPENDENCY)
     if facts.pin_stage and not facts.awaited:
         yield WAIT
 
@@ -216,16 +216,16 @@ def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     if facts.awaited and facts.is_built_on_unseen_code:
         return
     yield _require(facts, Reading.CHECKS)
-    check_hold = find_check_hold(facts, merge)
+    check_halt = find_check_halt(facts, merge)
     is_update_due = facts.pinned.may_update and facts.shown.mergeable_state == "behind" and not facts.awaited
     # An update would hide a failed check, if CI does not start on the new commit.
-    if is_update_due and (check_hold is None or check_hold.is_wait):
+    if is_update_due and (check_halt is None or check_halt.is_wait):
         yield _require(facts, Reading.QUEUE)
         if not _is_turn(facts.queue):
             yield facts.queue or UpdateBranch()
-        elif check_hold:  # The pull request ahead waits for a check that may come only with the update.
+        elif check_halt:  # The pull request ahead waits for a check that may come only with the update.
             yield UpdateBranch()
-    yield check_hold
+    yield check_halt
 
 
 def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
@@ -239,17 +239,17 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
             continue
         yield _require(other, Reading.DROPPED_WORK)
         if other.dropped:
-            yield _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_DROPPED, pull)
+            yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_DROPPED, pull)
         if other.awaits_pin_repair:
-            yield _build_hold(MergeStage.DEPENDENCY, MergeCause.PINS_FAILED, pull)
+            yield _build_halt(MergeStage.DEPENDENCY, MergeCause.PINS_FAILED, pull)
         if other.shown.mergeable is None:
             yield WAIT
         if other.shown.mergeable is False:
-            yield _build_hold(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
+            yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
         if not (other.is_built_on_unseen_code or merge.request.despite_checks):
             yield _require(other, Reading.CHECKS)
             if failed := list_check_names(list_final_failures(other.checks.report, other.dependency_merged_at)):
-                yield Hold(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
+                yield Halt(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
 
 
 def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
@@ -268,10 +268,10 @@ def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
         if isinstance(finding, Unread):
             yield finding
         elif not is_clear:
-            yield _build_hold(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pull)
+            yield _build_halt(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pull)
 
 
-def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Hold) -> _Findings:
+def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -> _Findings:
     """End the findings of a pull request that must wait for the merge of another."""
     if facts.shown.mergeable is None:
         yield WAIT
@@ -282,7 +282,7 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Hold) -
         yield objection
     yield turn
     if facts.is_built_on_unseen_code:  # This wait comes after its turn, and so holds up no dependency.
-        yield find_check_hold(facts, merge)
+        yield find_check_halt(facts, merge)
 
 
 def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
@@ -300,8 +300,8 @@ def _require(facts: PullFacts, reading: Reading) -> Unread | None:
 
 
 def _is_turn(finding: NextStep | Unread | None) -> bool:
-    return isinstance(finding, Hold) and finding.note is not None and finding.note.cause is MergeCause.TURN
+    return isinstance(finding, Halt) and finding.note is not None and finding.note.cause is MergeCause.TURN
 
 
-def _build_hold(stage: MergeStage, cause: MergeCause, *items: IssueId) -> Hold:
-    return Hold(stage, MergeNote(cause, items=items))
+def _build_halt(stage: MergeStage, cause: MergeCause, *items: IssueId) -> Halt:
+    return Halt(stage, MergeNote(cause, items=items))

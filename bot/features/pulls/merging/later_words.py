@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from bot.api.comments import has_command, is_by_person
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.pulls.merging.candidate import Hold, MergeCandidate
+from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.changes import ChangedComment, ListEndpoint, Review
@@ -48,7 +48,7 @@ def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bo
     )
 
 
-async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Hold | None:
+async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Halt | None:
     """Look on GitHub for what polling has not brought yet: stop for a review, and wait for a command."""
     pull = candidate.pinned.pull
     endpoint = ListEndpoint("reviews", f"pulls/{pull.number}/reviews", Review, size=100)
@@ -64,11 +64,11 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
     }
     for reviewer, stance in last_stances.items():
         if stance is ReviewStance.CHANGES_REQUESTED and await remote.may_triage(reviewer):
-            return Hold(MergeStage.CHANGES_REQUESTED)
+            return Halt(MergeStage.CHANGES_REQUESTED)
     texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
     for text in (*texts, *await _fetch_later_comments(candidate, remote)):
         if _may_be_unread_command(text, candidate) and await remote.may_triage(to_actor(text.user)):
-            return Hold(MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,)))
+            return Halt(MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,)))
     return None
 
 

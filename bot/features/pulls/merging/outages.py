@@ -10,7 +10,7 @@ from typing import TypeVar
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
-from bot.features.pulls.merging.candidate import Hold, MergeCandidate
+from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.judge import list_related_pulls
 from bot.features.pulls.merging.pull_facts import MergeFacts
 from bot.features.pulls.merging.remote_repository import fetch_pull
@@ -92,7 +92,7 @@ class FailureTracker:
         self._times.pop(pull, None)
         self._culprits.pop(pull, None)
 
-    async def judge_failure(self, candidate: MergeCandidate, culprit: IssueId, send: Send) -> Hold | None:
+    async def judge_failure(self, candidate: MergeCandidate, culprit: IssueId, send: Send) -> Halt | None:
         """Count that the candidate lacks GitHub's answer on ``culprit``, and stop it if that has lasted."""
         self._culprits[candidate.pinned.pull] = culprit
         times = self._times.setdefault(candidate.pinned.pull, [])
@@ -116,7 +116,7 @@ def find_culprit(pull: IssueId, merge: MergeFacts, failing: Collection[RepoId]) 
 
 async def judge_lasting_failure(
     candidate: MergeCandidate, culprit: IssueId, send: Send, also_failing: Iterable[RepoId] = ()
-) -> Hold | None:
+) -> Halt | None:
     """Stop a candidate that waits for GitHub's answer on ``culprit``, if GitHub answers for an unrelated one."""
     request = candidate.request
     pull = candidate.pinned.pull
@@ -132,5 +132,5 @@ async def judge_lasting_failure(
         for other in others[:MAX_FAILURES]:
             with suppress(Outage):
                 await fetch_pull(other, candidate.audience.state, send)
-                return Hold(MergeStage.REFUSED, MergeNote(MergeCause.GITHUB_REFUSED, _NOTE_WORDS, (culprit,)))
+                return Halt(MergeStage.REFUSED, MergeNote(MergeCause.GITHUB_REFUSED, _NOTE_WORDS, (culprit,)))
     return None

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, PinKind, RepoId
-from bot.features.pulls.merging.candidate import Hold
+from bot.features.pulls.merging.candidate import Halt
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.pulls import Send
 from bot.record.pins import PackageChange, PinFate, PinTrial
@@ -15,7 +15,7 @@ from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
 
 
-def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Hold | None:
+def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Halt | None:
     """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure.
 
     ``libraries`` are the unmerged pull requests that ``pinned`` builds on.
@@ -39,7 +39,7 @@ def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Itera
         (shown.do_old_pins_pass or may_library_keep) and trial.do_old_pins_pass is False and not pinned.awaits_pins
     )
     if names or has_new_wait or (trial.needs_review and not shown.needs_review):
-        return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
+        return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
     return None
 
 

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.pin_choice import plan_pins
-from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut, MergePrediction, OmissionReason
+from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, Reading
 from bot.features.pulls.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.pulls.merging.stored_facts import collect_pull_facts, collect_stored_facts
@@ -48,7 +48,7 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, None)
-    return MergePrediction(selection.taken, selection.left_out, _list_held_pulls(merge))
+    return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge))
 
 
 async def fetch_prediction(
@@ -96,7 +96,7 @@ async def fetch_prediction(
     return MergePrediction(
         tuple(listing.pulls),
         listing.left_out,
-        _list_held_pulls(merge, unsure),
+        _list_halted_pulls(merge, unsure),
         asked_github=True,
         reaches=tuple(listing.reaches.items()),
     )
@@ -188,7 +188,7 @@ def pin_stored_pulls(
     return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
 
 
-def _list_held_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HeldPull, ...]:
-    """List the judge's holds, and a plain wait for those in which GitHub has yet to look for conflicts."""
-    holds = {pull: hold or (WAIT if pull in unsure else None) for pull, hold in judge_merge(merge).items()}
-    return tuple(HeldPull(pull, hold.stage, hold.note) for pull, hold in holds.items() if hold)
+def _list_halted_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
+    """List the judge's halts, and a plain wait for those in which GitHub has yet to look for conflicts."""
+    halts = {pull: halt or (WAIT if pull in unsure else None) for pull, halt in judge_merge(merge).items()}
+    return tuple(HaltedPull(pull, halt.stage, halt.note) for pull, halt in halts.items() if halt)

@@ -1,6 +1,7 @@
 """Defines the prediction of a merge. It is sent to the terminal, and stored with the reply to ``/ecos plan``."""
 
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import ChangeReach, IssueId
@@ -33,7 +34,7 @@ class LeftOut:
 
 
 @dataclass(frozen=True, slots=True)
-class HeldPull:
+class HaltedPull:
     """A pull request whose merge will wait, or stop in another ``stage``."""
 
     pull: IssueId
@@ -42,7 +43,7 @@ class HeldPull:
 
     @property
     def is_notable(self) -> bool:
-        """Whether the hold is more than a wait for its turn, which the order shows."""
+        """Whether the halt is more than a wait for its turn, which the order shows."""
         return self.note is None or self.note.cause is not MergeCause.TURN
 
 
@@ -50,14 +51,16 @@ class HeldPull:
 class MergePrediction:
     """What a request to merge would do if somebody made it now."""
 
+    STORED_NAMES = MappingProxyType({"halted": "held"})
+
     listed: tuple[IssueId, ...]
     """The pull requests that the request would have, in order."""
     left_out: tuple[LeftOut, ...]
-    held: tuple[HeldPull, ...]
+    halted: tuple[HaltedPull, ...]
     """Those of them that would wait or stop. For a single pull request, also those around it."""
     asked_github: bool = False
     reaches: tuple[tuple[IssueId, ChangeReach], ...] = ()
     """Whom each listed pull request can reach at the head commit that GitHub showed, if it was asked."""
 
     def will_stop(self, pull: IssueId) -> bool:
-        return any(held.pull == pull and held.stage is not MergeStage.WAITING for held in self.held)
+        return any(halted.pull == pull and halted.stage is not MergeStage.WAITING for halted in self.halted)

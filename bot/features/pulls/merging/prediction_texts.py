@@ -4,7 +4,7 @@ from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.pulls.merging.prediction_data import MergePrediction, OmissionReason
 from bot.features.pulls.merging.selection import find_open_pulls, list_pulls_in_cycle
-from bot.features.pulls.merging.texts import TEXTS, explain_cycle, explain_hold, explain_omission
+from bot.features.pulls.merging.texts import TEXTS, explain_cycle, explain_halt, explain_omission
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeOrder, compute_merge_order_around, is_pull
 from bot.text.templates import Markdown
@@ -31,7 +31,9 @@ def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience
         listed = [pull for pull in prediction.listed if pull in steps]
         elsewhere = TEXTS[language].omission(why="elsewhere", names="", command="")
         remarks |= dict.fromkeys(steps.keys() - find_open_pulls(item, audience), elsewhere)
-    remarks |= {held.pull: explain_hold(held, item, audience, language) for held in prediction.held if held.is_notable}
+    remarks |= {
+        halted.pull: explain_halt(halted, item, audience, language) for halted in prediction.halted if halted.is_notable
+    }
     free = [pull for pull in listed if not prediction.will_stop(pull)]
     stopped = tuple(step for pull, step in steps.items() if pull not in free)
     return ExplainedOrder(replace(order, free=tuple(steps[pull] for pull in free), stopped=stopped), remarks)

@@ -6,7 +6,7 @@ from functools import cached_property
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
-from bot.features.pulls.merging.candidate import AnnouncedCommit, Hold
+from bot.features.pulls.merging.candidate import AnnouncedCommit, Halt
 from bot.features.pulls.merging.check_reports import PullChecks
 from bot.state.feature_tables.landings import Landing
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
@@ -85,14 +85,14 @@ class PullFacts:
     landings: tuple[tuple[IssueId, Landing], ...] = ()
     """Its merged dependencies, with what they did to their default branches."""
     base_commit: str = ""
-    test: Hold | None = None
+    test: Halt | None = None
     """The wait for the test of its merge, or the stop after it."""
-    queue: Hold | None = None
+    queue: Halt | None = None
     """The wait for another merge, which would outdate its test or the update of its branch."""
     has_open_dependency: bool = False
     """Whether a dependency is open, or its description may state one that ecos has yet to read."""
-    later_word: Hold | None = None
-    """The hold for a review or a command that polling has not brought yet."""
+    later_word: Halt | None = None
+    """The halt for a review or a command that polling has not brought yet."""
     has_base_moved: bool = False
 
     @property

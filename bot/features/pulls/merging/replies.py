@@ -13,7 +13,7 @@ from bot.features.pulls.merging.findings.shown import list_user_warning_keys, li
 from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outages import is_landing_overdue
 from bot.features.pulls.merging.pin_texts import announce_pins
-from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut
+from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.selection import find_open_pulls
 from bot.features.pulls.merging.tested_texts import (
@@ -188,11 +188,11 @@ def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
     return f"{words} {findings}".rstrip()
 
 
-def foresee_holds(pulls: Iterable[PinnedPull], held: Iterable[HeldPull]) -> tuple[PinnedPull, ...]:
+def foresee_halts(pulls: Iterable[PinnedPull], halted: Iterable[HaltedPull]) -> tuple[PinnedPull, ...]:
     """Return ``pulls`` with the stops and waits that the judge foresees."""
-    holds = {hold.pull: hold for hold in held if hold.is_notable}
+    halts = {halt.pull: halt for halt in halted if halt.is_notable}
     return tuple(
-        replace(pinned, stage=hold.stage, note=hold.note) if (hold := holds.get(pinned.pull)) else pinned
+        replace(pinned, stage=halt.stage, note=halt.note) if (halt := halts.get(pinned.pull)) else pinned
         for pinned in pulls
     )
 

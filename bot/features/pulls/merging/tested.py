@@ -9,7 +9,7 @@ from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.pulls.merging.before_plan import fetch_commits_before_plan
-from bot.features.pulls.merging.candidate import Hold, MergeCandidate
+from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.dependencies import select_prerequisites
 from bot.features.pulls.merging.pin_coverage import judge_new_trial
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
@@ -29,7 +29,7 @@ from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_sta
 from bot.work.graph import find_reachable
 
 
-async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Hold | None:
+async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Halt | None:
     """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
 
     The candidate may be any waiting pull request: it is judged with what the merges of its dependencies will give.
@@ -60,26 +60,26 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
-    return Hold(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
+    return Halt(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
 
 
-def _judge_outcome(test: MergeTest) -> Hold | None:
+def _judge_outcome(test: MergeTest) -> Halt | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
         cause = MergeCause.PINS_FAILED if test.trial else MergeCause.TEST_FAILED
-        return Hold(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
+        return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
     if test.outcome is MergeTestOutcome.CONFLICT:
-        return Hold(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
+        return Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
     return None
 
 
-def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Hold | None:
+def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Halt | None:
     """Return the stop after a test with ``gap``, unless the list has ``announced`` all of that."""
     if gap is None or gap.is_covered_by(announced):
         return None
     named = announced.keys if announced else frozenset()
     unnamed = tuple(command for command in gap.commands if command.digest not in named)
-    return Hold(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, gap=replace(gap, commands=unnamed)))
+    return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, gap=replace(gap, commands=unnamed)))
 
 
 def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:

@@ -1,4 +1,4 @@
-"""Words the stages and holds of a merge for every view, and its log entries for `ecos why`."""
+"""Words the stages and halts of a merge for every view, and its log entries for `ecos why`."""
 
 from collections.abc import Callable, Iterable
 
@@ -11,7 +11,7 @@ from bot.features.pulls.merging.ended_stops import can_recheck
 from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
 from bot.features.pulls.merging.outside.texts import explain_user_stop
 from bot.features.pulls.merging.pin_texts import describe_pin_stage
-from bot.features.pulls.merging.prediction_data import HeldPull, LeftOut, OmissionReason
+from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, OmissionReason
 from bot.features.pulls.merging.selection import list_pulls_in_cycle
 from bot.features.pulls.merging.tested_texts import (
     describe_failures,
@@ -214,16 +214,16 @@ def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Langu
     return TEXTS[language].omission(why="cycle", names=names, command="")
 
 
-def explain_hold(held: HeldPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
+def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say where a new request for ``item`` would stop at a pull request, or what it would wait for."""
-    if held.note:
-        return explain_note(held.note, held.pull, audience, language, item)
-    head = audience.state.head_commits.get(held.pull, "")
-    if held.stage is MergeStage.WAITING:
-        pins = describe_pin_stage(held.pull, head, audience, language, is_foreseen=True)
+    if halted.note:
+        return explain_note(halted.note, halted.pull, audience, language, item)
+    head = audience.state.head_commits.get(halted.pull, "")
+    if halted.stage is MergeStage.WAITING:
+        pins = describe_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
         return pins or TEXTS[language].conflicts_unknown()
-    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, held.pull)}"'
-    return describe_stage(PinnedPull(held.pull, head, "", held.stage), audience, language, command)
+    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, halted.pull)}"'
+    return describe_stage(PinnedPull(halted.pull, head, "", halted.stage), audience, language, command)
 
 
 def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:

@@ -5,7 +5,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.features.pulls.merging.candidate import (
     AnnouncedCommit,
-    Hold,
+    Halt,
     MarkReady,
     MergeCandidate,
     Merged,
@@ -184,8 +184,8 @@ async def _judge_waiting_pulls(
         if next_step is None:
             continue
         if is_inherited and not isinstance(next_step, Merged):
-            next_step = Hold(MergeStage.MOVED)
-        if not (isinstance(next_step, Hold) and next_step.is_wait):
+            next_step = Halt(MergeStage.MOVED)
+        if not (isinstance(next_step, Halt) and next_step.is_wait):
             step = MergeStepDue(item, request.at, pinned.pull, MergeStage.WAITING)
             await _log_step(_add_next_step(step, next_step, context.now), context)
             return
@@ -238,7 +238,7 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
 
 def _add_next_step(step: MergeStepDue, next_step: NextStep, now: Instant) -> MergeStepDue:
     match next_step:
-        case Hold(stage, note):
+        case Halt(stage, note):
             return replace(step, stage=stage, note=note)
         case Merged(commit):
             return replace(step, stage=MergeStage.MERGED, merge_commit=commit)

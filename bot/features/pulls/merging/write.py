@@ -14,7 +14,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.candidate import (
     AnnouncedCommit,
-    Hold,
+    Halt,
     MarkReady,
     MergeCandidate,
     Merged,
@@ -133,7 +133,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
     if isinstance(next_step, Merged):
         return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=next_step.commit))
-    if isinstance(next_step, Hold) and not next_step.is_wait:
+    if isinstance(next_step, Halt) and not next_step.is_wait:
         return finish_with(MergeOutcome(next_step.stage, next_step.note))
     if isinstance(next_step, AnnouncedCommit):  # The watcher takes that step first.
         return NOTHING_SENT

@@ -14,7 +14,7 @@ from bot.features.agents.runs.workflows.facts import ShownDiff, approve_shown_di
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.text.exact_diff import digest_exact_diff, is_spelled_out, spell_out_diff
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.claims.harness import AGENTS, MINUTE
@@ -38,7 +38,7 @@ def hold(harness, diff=build_diff(), **request):
 
 
 def list_approved(harness):
-    rows = HELD_WORKFLOWS.of(harness.state).items()
+    rows = KEPT_WORKFLOWS.of(harness.state).items()
     return sorted(harness.format_issue_name(issue) for issue, held in rows if held.approved_at)
 
 

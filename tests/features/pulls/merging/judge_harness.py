@@ -1,7 +1,7 @@
 """Builds the facts of a merge by hand. By default all is read, and nothing holds a pull request."""
 
 from bot.basics.vocabulary import HOUR, IssueId
-from bot.features.pulls.merging.candidate import Hold
+from bot.features.pulls.merging.candidate import Halt
 from bot.features.pulls.merging.check_reports import PullChecks
 from bot.features.pulls.merging.ci_results import CiResults
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
@@ -47,7 +47,7 @@ def make_merge(*pulls, left_out=(), now=NOW, despite_checks=False, **more):
 
 
 def stop(stage, cause=None, *items, names=(), **more):
-    return Hold(MergeStage(stage), cause and MergeNote(MergeCause(cause), tuple(names), items, **more))
+    return Halt(MergeStage(stage), cause and MergeNote(MergeCause(cause), tuple(names), items, **more))
 
 
 def wait(cause, *items, **more):

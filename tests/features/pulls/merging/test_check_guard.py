@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import FOREVER
 from bot.features.pulls.merging.candidate import WAIT
-from bot.features.pulls.merging.check_guard import find_check_hold, judge_merge_state
+from bot.features.pulls.merging.check_guard import find_check_halt, judge_merge_state
 from tests.features.pulls.merging.judge_harness import (
     ASKED_AT,
     NOW,
@@ -116,7 +116,7 @@ CHECKS = {
 @pytest.mark.parametrize(("facts", "now", "hold"), **list_rows(CHECKS))
 def test_checks_hold_a_merge(facts, now, hold):
     pull = make_pull(**facts)
-    assert find_check_hold(pull, make_merge(pull, now=now)) == hold
+    assert find_check_halt(pull, make_merge(pull, now=now)) == hold
 
 
 AWAITS_A = wait("required-checks-open", **A)

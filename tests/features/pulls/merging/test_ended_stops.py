@@ -7,7 +7,7 @@ import pytest
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
 from bot.features.pulls.merging.ended_stops import NO_STOP, recheck_stops
-from bot.features.pulls.merging.prediction_data import HeldPull, MergePrediction
+from bot.features.pulls.merging.prediction_data import HaltedPull, MergePrediction
 from bot.features.pulls.merging.texts import describe_stage
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -22,7 +22,7 @@ from tests.features.pulls.merging.merging_harness import list_notes, push_to_mai
 from tests.replica.harness import parse_issue_name
 
 FOR_APP = MergeNote(MergeCause.DEPENDENT_STOPPED, items=(APP,))
-RUNNING = HeldPull(APP, MergeStage.WAITING, MergeNote(MergeCause.CHECKS_RUNNING))
+RUNNING = HaltedPull(APP, MergeStage.WAITING, MergeNote(MergeCause.CHECKS_RUNNING))
 HELD_LIBRARY = {LIB: StopRecheck(MergeStage.DEPENDENCY, FOR_APP)}
 MENDED = {LIB: NO_STOP, APP: NO_STOP}
 

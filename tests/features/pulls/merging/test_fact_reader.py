@@ -12,7 +12,7 @@ from bot.features.pulls.merging.candidate import WAIT, AnnouncedCommit, MarkRead
 from bot.features.pulls.merging.listing import fetch_merge_listing
 from bot.features.pulls.merging.prediction import fetch_prediction, predict_from_state
 from bot.features.pulls.merging.stored_facts import collect_stored_facts
-from bot.features.pulls.merging.texts import explain_hold
+from bot.features.pulls.merging.texts import explain_halt
 from bot.features.pulls.merging.tools.service import fetch_judged_listing
 from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.say.replies import render_reply
@@ -302,9 +302,9 @@ def test_pin_that_is_held_up_is_foreseen_as_a_wait(stage, words):
     use_stand_in(desk)
     desk.observe(LIB, ItemState.MERGED, ASKED_AT)
     desk.put(PULL_TESTS, APP, replace(PULL_TESTS.of(desk.state)[APP], obstacle=PinObstacle(HEAD, stage, NOW)))
-    (held,) = predict_from_state(APP, desk.audience).held
-    assert held.stage is MergeStage.WAITING
-    assert words in explain_hold(held, APP, desk.audience, Language.ENGLISH)
+    (halted,) = predict_from_state(APP, desk.audience).halted
+    assert halted.stage is MergeStage.WAITING
+    assert words in explain_halt(halted, APP, desk.audience, Language.ENGLISH)
 
 
 def test_pin_that_fails_after_the_request_stops_the_merge():
@@ -332,7 +332,7 @@ def predict(desk, item, **options):
         listing = await fetch_merge_listing(item, desk.audience, reads)
         return await fetch_prediction(item, listing, desk.audience, reads, **options)
 
-    return {held.pull: held.stage.value for held in asyncio.run(fetch()).held}
+    return {halted.pull: halted.stage.value for halted in asyncio.run(fetch()).halted}
 
 
 @pytest.mark.parametrize("is_thorough", [False, True])

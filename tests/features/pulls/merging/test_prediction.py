@@ -103,7 +103,7 @@ def read_terminal(desk):
     audience = LedgerView(desk.history, desk.state).build_audience()
     review = describe_review(desk.get_item_id(desk.plan), audience, Language.ENGLISH, NO_LIVE_FACTS, prediction)
     free = [f"{row.item.repository}#{row.item.number}" for row in review.pull_requests if not row.stopped]
-    held = {row.pull for row in prediction.held}
+    held = {row.pull for row in prediction.halted}
     return free, {pull for pull in free if desk.get_item_id(pull.removeprefix("gerivdb/")) in held}
 
 

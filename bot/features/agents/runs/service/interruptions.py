@@ -4,7 +4,7 @@ from bot.api.caller import Caller
 from bot.features.agents.runs import rules
 from bot.features.agents.runs.joint_rules import find_closed_pull
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_held_pull
+from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_pull_awaiting_merge
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
@@ -56,7 +56,7 @@ def find_stop_for_pending_merge(caller: Caller, booking: AttemptBooking) -> tupl
     An attempt in a joint run is not stopped: it waits instead.
     """
     is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_held_pull(booking.item, caller.build_work_model()):
+    if is_joint or not would_push_to_pull_awaiting_merge(booking.item, caller.build_work_model()):
         return None
     return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
@@ -65,4 +65,4 @@ def explain_publishing_delay(caller: Caller, booking: AttemptBooking, staleness:
     """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
     if staleness and not staleness.is_lasting:
         return staleness.message
-    return WAITS_TO_MERGE_MESSAGE if would_push_to_held_pull(booking.item, caller.build_work_model()) else ""
+    return WAITS_TO_MERGE_MESSAGE if would_push_to_pull_awaiting_merge(booking.item, caller.build_work_model()) else ""

@@ -27,7 +27,7 @@ from bot.record.snapshots import Actor
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.joint_runs import list_run_members
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable
@@ -133,7 +133,7 @@ class IssueSelector:
         """
         find_obstacle = self.checker.find_runner_obstacle
         is_limited = find_obstacle() is not None
-        if is_limited and all(map(find_obstacle, HELD_WORKFLOWS.of(self._state))):
+        if is_limited and all(map(find_obstacle, KEPT_WORKFLOWS.of(self._state))):
             return None
         faulty_issues: dict[IssueId, Instant] = {}
         runs = AGENT_RUNS.of(self._state)

@@ -22,7 +22,7 @@ from bot.state.feature_tables.batches import BATCH_ISSUES, is_being_closed_uncha
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
 from bot.state.feature_tables.run_requests import find_script
@@ -82,7 +82,7 @@ class TurnFinder:
     @cached_property
     def _plans_awaiting_diffs(self) -> set[IssueId]:
         """The plans with a kept change of workflows, to which other issues may soon add theirs."""
-        issues = (issue for issue in HELD_WORKFLOWS.of(self._state) if self.work.sees(issue.repo))
+        issues = (issue for issue in KEPT_WORKFLOWS.of(self._state) if self.work.sees(issue.repo))
         plans = {find_approval_subject(issue, self.work) for issue in issues}
         return {*filter(self._is_being_worked_on, plans)}
 

@@ -11,7 +11,7 @@ from bot.features.agents.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.kept_workflows import find_held_workflows
+from bot.state.feature_tables.kept_workflows import find_kept_workflows
 from bot.work.status import build_work_for_readers
 from bot.work.stops import find_stopped_plan
 
@@ -61,13 +61,13 @@ class StartGuard:
         return self._find_batch_obstacle(batch) if batch and not (is_repair or is_named) else None
 
     def _find_wait_for_workflows(self, issue: IssueId) -> TurnCause | None:
-        held = find_held_workflows(issue, self._budget.state)
-        if held is None:
+        kept = find_kept_workflows(issue, self._budget.state)
+        if kept is None:
             return None
-        if held.approved_at is None:
+        if kept.approved_at is None:
             return TurnCause.WORKFLOWS
         # A runner without a name is the one that a person would start.
-        may_take = self._runner in ("", held.runner) or self._budget.now >= held.approved_at + TIME_TO_PUSH_KEPT_WORK
+        may_take = self._runner in ("", kept.runner) or self._budget.now >= kept.approved_at + TIME_TO_PUSH_KEPT_WORK
         return None if may_take else TurnCause.KEPT_ELSEWHERE
 
 

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.push_guard import would_push_to_held_pull
+from bot.features.agents.runs.push_guard import would_push_to_pull_awaiting_merge
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_obstacle
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
@@ -50,6 +50,6 @@ class StartChecker:
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
             return obstacle
-        if would_push_to_held_pull(issue, self._work):
+        if would_push_to_pull_awaiting_merge(issue, self._work):
             return TurnCause.MERGING
         return TurnCause.ELSEWHERE if pull and pull.repo != issue.repo else None

@@ -20,7 +20,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Received
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -53,7 +53,7 @@ class WorkflowAnnouncer(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state if HELD_WORKFLOWS.of(state) else None)
+        changed = context.watch_state(lambda state: state if KEPT_WORKFLOWS.of(state) else None)
         while True:
             await changed.wait(Instant(context.now + MAX_LOOK_INTERVAL) if _list_unannounced(context.state) else None)
             if _list_unannounced(context.state):
@@ -70,8 +70,8 @@ class WorkflowAnnouncer(FeatureWorker):
 
 
 def _list_unannounced(state: State) -> list[IssueId]:
-    rows = HELD_WORKFLOWS.of(state).items()
-    return sorted(issue for issue, held in rows if not held.is_announced and find_unapproved_workflows(issue, state))
+    rows = KEPT_WORKFLOWS.of(state).items()
+    return sorted(issue for issue, kept in rows if not kept.is_announced and find_unapproved_workflows(issue, state))
 
 
 def _list_due(state: State, live: LiveFacts, now: Instant) -> list[WorkflowDiffsDue]:
@@ -89,7 +89,7 @@ def decide_announcement(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, WorkflowDiffsDue):
         return EMPTY_DECISION
     state = situation.known
-    rows = HELD_WORKFLOWS.of(state)
+    rows = KEPT_WORKFLOWS.of(state)
     news = [issue for issue in inbound.issues if issue in rows and not rows[issue].is_announced]
     decision = Decision(tuple(map(WorkflowsAnnounced, news)))
     may_post = inbound.item in state.items and is_adopted(inbound.item.repo, state) and not is_standing_back(state)
@@ -104,8 +104,8 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _fold_announced(branch: State, fact: WorkflowsAnnounced, index: Index, now: Instant) -> None:
-    if held := HELD_WORKFLOWS.of(branch).get(fact.item):
-        HELD_WORKFLOWS.put(branch, fact.item, replace(held, is_announced=True), index)
+    if kept := KEPT_WORKFLOWS.of(branch).get(fact.item):
+        KEPT_WORKFLOWS.put(branch, fact.item, replace(kept, is_announced=True), index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

@@ -14,7 +14,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.model import State
 from bot.text.escape import format_code_block
 from bot.text.templates import Markdown, MessageTemplates
@@ -45,7 +45,7 @@ def has_shown_diff(body: str, issue: IssueId, state: State) -> bool:
 
 
 def _compute_key(text: str, issue: IssueId, state: State) -> str:
-    secret = HELD_WORKFLOWS.of(state)[issue].diff.text
+    secret = KEPT_WORKFLOWS.of(state)[issue].diff.text
     return hmac.digest(secret.encode(), text.encode(errors="replace"), "sha256").hex()[:_KEY_LENGTH]
 
 

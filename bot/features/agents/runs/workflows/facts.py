@@ -15,7 +15,7 @@ from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
 from bot.state.feature_tables.claims import Claim
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, HeldWorkflows
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, KeptWorkflows
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -39,11 +39,11 @@ class WorkflowApprovalCalled(FeatureInbound):
 
 
 @kind("workflows-held")
-class WorkflowsHeld(Fact):
+class WorkflowsKept(Fact):
     """A runner keeps the finished work on ``item``, since it changes a workflow or a local action."""
 
     item: IssueId
-    held: HeldWorkflows
+    held: KeptWorkflows
 
 
 @kind("workflows-approved")
@@ -54,24 +54,24 @@ class WorkflowsApproved(Fact):
     by: Actor
 
 
-def decide_hold(call: EndCalled, booking: AttemptBooking, claim: Claim, state: State) -> Iterator[Fact]:
+def decide_to_keep_workflows(call: EndCalled, booking: AttemptBooking, claim: Claim, state: State) -> Iterator[Fact]:
     """Yield the fact that records the diff with which an attempt has ended, if it has one."""
     issue = state.items.get(booking.item)
     attempt = find_attempt(AGENT_RUNS.of(state).get(booking.item), call.profile, call.token)
     if call.workflow_diff and issue and attempt:
-        held = HeldWorkflows(
+        kept = KeptWorkflows(
             diff=call.workflow_diff,
             runner=booking.runner,
             issue_text=(issue.title, issue.body),
             began=attempt.began,
             repaired_pull=claim.pull if booking.turn else None,
         )
-        yield WorkflowsHeld(issue.id, held)
+        yield WorkflowsKept(issue.id, kept)
 
 
 def approve_shown_diffs(shown: Iterable[ShownDiff], by: Actor, state: State) -> tuple[WorkflowsApproved, ...]:
     """Approve those of the ``shown`` diffs that have not been replaced since."""
-    rows = HELD_WORKFLOWS.of(state)
+    rows = KEPT_WORKFLOWS.of(state)
     unchanged = (diff for diff in shown if diff.issue in rows and rows[diff.issue].diff.digest == diff.digest)
     return tuple(WorkflowsApproved(diff.issue, by) for diff in unchanged)
 
@@ -87,23 +87,23 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from (make_item_key(diff.issue) for diff in inbound.shown)
 
 
-def _fold_held(branch: State, fact: WorkflowsHeld, index: Index, now: Instant) -> None:
-    HELD_WORKFLOWS.put(branch, fact.item, fact.held, index)
+def _fold_kept(branch: State, fact: WorkflowsKept, index: Index, now: Instant) -> None:
+    KEPT_WORKFLOWS.put(branch, fact.item, fact.held, index)
 
 
 def _fold_approved(branch: State, fact: WorkflowsApproved, index: Index, now: Instant) -> None:
-    if held := HELD_WORKFLOWS.of(branch).get(fact.item):
-        HELD_WORKFLOWS.put(branch, fact.item, replace(held, approved_at=now), index)
+    if kept := KEPT_WORKFLOWS.of(branch).get(fact.item):
+        KEPT_WORKFLOWS.put(branch, fact.item, replace(kept, approved_at=now), index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (FactFold(WorkflowsHeld, _fold_held), FactFold(WorkflowsApproved, _fold_approved))
+FOLDS = (FactFold(WorkflowsKept, _fold_kept), FactFold(WorkflowsApproved, _fold_approved))
 LOG_DESCRIPTIONS = (
     LogDescription(
         WorkflowApprovalCalled,
         lambda call, log: f"{call.by.login} asked to approve the workflows of {log.format_item(call.item)}",
     ),
-    LogDescription(WorkflowsHeld, lambda fact, log: f"the workflows of {log.format_item(fact.item)} need an approval"),
+    LogDescription(WorkflowsKept, lambda fact, log: f"the workflows of {log.format_item(fact.item)} need an approval"),
     LogDescription(
         WorkflowsApproved, lambda fact, log: f"{fact.by.login} approved the workflows of {log.format_item(fact.item)}"
     ),

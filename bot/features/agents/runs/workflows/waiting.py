@@ -7,7 +7,7 @@ from hashlib import sha256
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.runs.workflows.facts import ShownDiff
-from bot.state.feature_tables.kept_workflows import HELD_WORKFLOWS, find_unapproved_workflows
+from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.model import State
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
@@ -29,15 +29,15 @@ def list_waiting_issues(item: IssueId, work: WorkModel) -> list[IssueId]:
     state = work.state
     return sorted(
         issue
-        for issue, held in HELD_WORKFLOWS.of(state).items()
+        for issue, kept in KEPT_WORKFLOWS.of(state).items()
         if work.sees(issue.repo) and find_unapproved_workflows(issue, state)
-        if item in (issue, held.repaired_pull) or issue in find_contained_work(item, work)
+        if item in (issue, kept.repaired_pull) or issue in find_contained_work(item, work)
     )
 
 
 def group_diffs(issues: Iterable[IssueId], state: State, get_text: Callable[[TextId], str | None]) -> list[EqualDiffs]:
     """Group the diffs of ``issues``, with those that differ first. An erased diff is left out."""
-    rows = HELD_WORKFLOWS.of(state)
+    rows = KEPT_WORKFLOWS.of(state)
     texts = {issue: _BLOB_IDS.sub("", text) for issue in issues if (text := get_text(rows[issue].diff.text))}
     # Line numbers count here: the same lines elsewhere may belong to another job, with other secrets.
     groups = sorted(group_equal(texts, texts.get), key=len)
@@ -45,7 +45,7 @@ def group_diffs(issues: Iterable[IssueId], state: State, get_text: Callable[[Tex
 
 
 def identify_diff(issue: IssueId, state: State) -> ShownDiff:
-    return ShownDiff(issue, HELD_WORKFLOWS.of(state)[issue].diff.digest)
+    return ShownDiff(issue, KEPT_WORKFLOWS.of(state)[issue].diff.digest)
 
 
 def name_version(issue: IssueId, state: State) -> str:

@@ -4,7 +4,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.position import (
-    HELD_CONDITIONS,
+    OBSTRUCTED_CONDITIONS,
     STAGE_BY_CONDITION,
     PlanCondition,
     PlanPosition,
@@ -56,7 +56,7 @@ def describe_position(
     return StageDescription(
         stage=stage,
         condition=condition,
-        is_held=condition in HELD_CONDITIONS,
+        is_held=condition in OBSTRUCTED_CONDITIONS,
         label=str(texts.label(condition=condition.value, awaited=awaited)),
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts)),
         details=tuple(str(texts.details(stage=stage.value, counts=counts)).splitlines()),

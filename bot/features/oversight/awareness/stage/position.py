@@ -56,7 +56,7 @@ STAGE_BY_CONDITION = {
     PlanCondition.MERGED: PlanStage.MERGED,
     PlanCondition.BRANCH_HARMED: PlanStage.MERGED,
 }
-HELD_CONDITIONS = (
+OBSTRUCTED_CONDITIONS = (
     PlanCondition.STANDS_STILL,
     PlanCondition.WORKFLOWS,
     PlanCondition.MERGE_WAITS,

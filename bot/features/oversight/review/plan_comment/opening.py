@@ -21,7 +21,7 @@ from bot.features.oversight.review.plan_comment.evidence import (
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings
 from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
 from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.replies import MergeAccepted, foresee_holds, render_merge_list, say_how_to_close
+from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, render_merge_list, say_how_to_close
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.features.pulls.merging.thread_lists import render_remarks_once
@@ -136,7 +136,7 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     say = TEXTS[audience.language]
     prediction = predict_from_state(plan, audience)
     scope = foresee_scope(plan, prediction, audience, outlook.comment_findings)
-    pulls = foresee_holds(scope.pulls, prediction.held)
+    pulls = foresee_halts(scope.pulls, prediction.halted)
     observed = tuple(finding for finding in scope.observed if is_visible(finding.item, audience))
     # The summary counts the doubts of verdicts by themselves.
     warnings = [

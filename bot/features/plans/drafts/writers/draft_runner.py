@@ -217,7 +217,7 @@ class DraftRunner(DraftWriter):
             self._release_budget(name)
             # The network returns some time after the machine wakes, and polling shows when.
             while context.contact.is_polling_only and (
-                context.contact.is_offline or context.freshness.find_end_of_hold()
+                context.contact.is_offline or context.freshness.find_end_of_polling_wait()
             ):
                 await context.scheduler.sleep_until(context.compute_next_poll_time())
 

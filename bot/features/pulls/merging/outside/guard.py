@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import PinStage
-from bot.features.pulls.merging.candidate import Hold, MergeCandidate
+from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.outside.announcing import list_pulls_reaching
 from bot.features.pulls.merging.tested import FilesAfterMerges
 from bot.github.pulls import Send
@@ -24,7 +24,7 @@ from bot.state.model import State
 from bot.work.outside_users import find_followers
 
 
-async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Hold | None:
+async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Halt | None:
     """Return the wait for the test of a user outside the merge or the stop after all tests, or ``None`` to go on."""
     pinned = candidate.pinned
     request = candidate.request
@@ -45,13 +45,13 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
         test = await _find_current_test(user, waiting, files, candidate)
         if test is None:
             order = _build_order(user, reaching, state)
-            return Hold(MergeStage.WAITING, MergeNote(MergeCause.TEST_DUE, user_test=order))
+            return Halt(MergeStage.WAITING, MergeNote(MergeCause.TEST_DUE, user_test=order))
         if test.outcome is MergeTestOutcome.FAILED:
             stopping.append(replace(user, failed_at=test.entry, failures=test.failures, gap=None))
         elif test.gap and not test.gap.is_covered_by(user.gap):
             stopping.append(replace(user, gap=test.gap))
     note = MergeNote(MergeCause.TEST_FAILED, users=tuple(stopping))
-    return Hold(MergeStage.CHECKS_FAILED, note) if stopping else None
+    return Halt(MergeStage.CHECKS_FAILED, note) if stopping else None
 
 
 async def _find_current_test(

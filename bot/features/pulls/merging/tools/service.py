@@ -55,7 +55,7 @@ from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
     describe_stage,
-    explain_hold,
+    explain_halt,
     explain_omission,
 )
 from bot.features.pulls.merging.tools.pacing import choose_sender
@@ -186,18 +186,22 @@ def describe_merge(
     requested = _describe_request(request, reader, command) if request else ()
     is_landing = request is not None and not request.is_reported and has_unread_landing(item, state)
     is_running = bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or is_landing
-    conflicts = {held.pull: held for held in prediction.held if held.stage is MergeStage.CONFLICT} if prediction else {}
+    conflicts = (
+        {halted.pull: halted for halted in prediction.halted if halted.stage is MergeStage.CONFLICT}
+        if prediction
+        else {}
+    )
     left_out = []
     for row in listing.left_out:
         note = explain_omission(row, audience, language, command)
         if conflict := conflicts.get(row.pull):
-            note = TEXTS[language].two_waits(first=note, second=explain_hold(conflict, item, audience, language))
+            note = TEXTS[language].two_waits(first=note, second=explain_halt(conflict, item, audience, language))
         stage = UNREADABLE_STAGE if row.unreadable else ""
         left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, stage, note))
-    holds = {
-        held.pull: explain_hold(held, item, audience, language)
-        for held in (prediction.held if prediction else ())
-        if held.is_notable
+    halts = {
+        halted.pull: explain_halt(halted, item, audience, language)
+        for halted in (prediction.halted if prediction else ())
+        if halted.is_notable
     }
     pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
     pulls = add_outside_users(pulls, state, audience.can_name_repo, offers)
@@ -207,7 +211,7 @@ def describe_merge(
     warnings = word_warnings(list_warnings(scope, audience), audience, language, readable)
     to_merge = [
         replace(
-            _make_row(pinned, audience, note=holds.get(pinned.pull, "")),
+            _make_row(pinned, audience, note=halts.get(pinned.pull, "")),
             tests_users=any(user.tester for user in pinned.outside_users),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
