@@ -21,7 +21,7 @@ import yaml
 
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.github import app_permissions
-from bot.runner.jobs.offers import ALL_KINDS
+from bot.runner.jobs.offered_profiles import ALL_KINDS
 from bot.system.garbage_collector import pause_garbage_collector
 from tests.tidy_harness import ROOT, get_project_relative_path, iter_project_text_files
 

@@ -18,7 +18,7 @@ from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.review.workflows import handle_workflow_approval
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
 from bot.dashboard.starting.adoption import handle_adoption
-from bot.dashboard.starting.offers import (
+from bot.dashboard.starting.buttons import (
     act_as_operator,
     may_start_agents,
     record_together_choice,

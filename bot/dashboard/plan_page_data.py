@@ -14,7 +14,7 @@ from bot.dashboard.plan_views.counts import ContentCounts
 from bot.dashboard.plan_views.tree import PlanTree
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.signals import DraftRow, SignalRow
-from bot.dashboard.starting.offers import StartButtons
+from bot.dashboard.starting.buttons import StartButtons
 from bot.dashboard.starting.preflight import BaseTestNotice
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem

@@ -10,7 +10,7 @@ from msgspec import structs
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import MAX_BACKOFF_SECONDS
-from bot.runner.jobs.offers import read_limits
+from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner_api import runs

@@ -23,7 +23,7 @@ from bot.runner.disk.guard import DiskGuard
 from bot.runner.fallbacks import FallbackRequests
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
-from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
+from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult

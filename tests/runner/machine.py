@@ -24,7 +24,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.jobs.loop import JobLoop
-from bot.runner.jobs.offers import ALL_KINDS, offer_profile
+from bot.runner.jobs.offered_profiles import ALL_KINDS, offer_profile
 from bot.runner.parts import RunnerParts
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs

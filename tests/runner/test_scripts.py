@@ -14,7 +14,7 @@ from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_settings
 from bot.runner.agents.profiles import load_script
-from bot.runner.jobs.offers import offer_profile
+from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner.slots import AgentRunner
 from bot.runner_api.preflight import PlannedAgent, PlannedCommands, Preflight
 from bot.runner_api.runs import Next, ProfileLimits

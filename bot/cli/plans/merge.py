@@ -9,7 +9,7 @@ from functools import partial
 import click
 
 from bot.basics.errors import Outage, UserMistake
-from bot.cli.agents.local_offers import list_local_offers
+from bot.cli.agents.local_registrations import list_local_offers
 from bot.cli.client.awake import SleepGuard
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator

@@ -8,7 +8,7 @@ from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.pages import describe_run
 from bot.dashboard.runs.rows import AttemptRow, RunRow
-from bot.dashboard.starting.offers import (
+from bot.dashboard.starting.buttons import (
     StartButtons,
     act_as_operator,
     may_start_agents,

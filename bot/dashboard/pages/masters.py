@@ -36,7 +36,7 @@ from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
-from bot.dashboard.starting.offers import offer_buttons
+from bot.dashboard.starting.buttons import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
 from bot.features.agents.claims.barriers import find_runner_barrier

@@ -15,9 +15,9 @@ from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.page import DRAFT_PAGE, describe_draft, narrow_to_readers, read_draft_text
 from bot.dashboard.proposals.typed_input import TypedInput, read_typed_input
 from bot.dashboard.starting.adoption import handle_adoption
+from bot.dashboard.starting.buttons import get_together_choice, record_together_choice
 from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
 from bot.dashboard.starting.command_rows import restore_edited_commands
-from bot.dashboard.starting.offers import get_together_choice, record_together_choice
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
     PageOutdated,

@@ -15,7 +15,7 @@ from bot.dashboard.proposals.editor import Editor, Problem, build_editor, descri
 from bot.dashboard.proposals.ended import NOT_OPEN_MESSAGE, build_ended_page
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.starting.adoption import should_offer_adoption
-from bot.dashboard.starting.offers import get_together_choice
+from bot.dashboard.starting.buttons import get_together_choice
 from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread

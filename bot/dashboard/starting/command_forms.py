@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.dashboard.page import Forbidden, NotFound, Request, Viewer
-from bot.dashboard.starting.offers import act_as_operator
+from bot.dashboard.starting.buttons import act_as_operator
 from bot.dashboard.translation import message
 from bot.features.oversight.preflight.tools.service import CommandEditor, PreflightService
 from bot.preflight.texts import CommandsRefused

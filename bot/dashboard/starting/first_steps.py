@@ -6,7 +6,7 @@ from itertools import islice
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.starting.offers import StartButtons, offer_buttons
+from bot.dashboard.starting.buttons import StartButtons, offer_buttons
 from bot.dashboard.starting.plan_files import PlanFileRow, build_file_rows, list_visible_files
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item

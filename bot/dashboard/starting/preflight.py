@@ -8,9 +8,9 @@ from typing import TypedDict
 from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Forbidden, Page, Request, Viewer
+from bot.dashboard.starting.buttons import act_as_operator
 from bot.dashboard.starting.command_forms import handle_command_buttons, list_visible_repositories
 from bot.dashboard.starting.command_rows import RepositoryRow, list_repository_rows
-from bot.dashboard.starting.offers import act_as_operator
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
 from bot.preflight.texts import (

@@ -11,7 +11,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
-from bot.runner.jobs.offers import FALLBACK_KINDS, offer_profile
+from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob

@@ -12,7 +12,7 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.rows import RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark
-from bot.dashboard.starting.offers import act_as_operator
+from bot.dashboard.starting.buttons import act_as_operator
 from bot.dashboard.threads import SharedJobs
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment

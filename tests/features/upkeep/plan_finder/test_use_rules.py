@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import RepoId
 from bot.features.upkeep.plan_finder.uses.matching import Candidate, CandidateIndex, build_uses, list_words, match_pins
 from bot.toolchains.toolchain import ProjectFiles
-from bot.toolchains.uses.offers import map_offered_packages
+from bot.toolchains.uses.offered_packages import map_offered_packages
 
 COMMIT = "a" * 40
 URL = "https://github.com/acme/lib"

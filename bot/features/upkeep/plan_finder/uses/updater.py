@@ -14,7 +14,7 @@ from bot.features.upkeep.plan_finder.uses.matching import Candidate, CandidateIn
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.payload import Received
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, is_served, list_uses
-from bot.toolchains.uses.offers import map_offered_packages
+from bot.toolchains.uses.offered_packages import map_offered_packages
 
 READER_VERSION = 1
 """Raise this when the same manifests give other uses. Then all are read again."""

@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Job
 from bot.orchestrator.jobs.posted import PostedJob
-from bot.runner.jobs.offers import ALL_KINDS
+from bot.runner.jobs.offered_profiles import ALL_KINDS
 from bot.runner_api.jobs import OfferedProfile, OfferedReviewer, ReportJob, TakeJob
 from bot.runner_api.runs import ProfileLimits
 from bot.state.feature_tables.attempts import get_profile_account
