@@ -47,7 +47,7 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         "`ecos up` starts without the code of jobs",
     ),
     "bot.cli.up.scripts": ({"bot.cli.up.runner"}, "a thread imports it while the dashboard answers"),
-    "bot.runner.jobs.offers": (set(), "it only lists the names of those modules"),
+    "bot.runner.jobs.offered_profiles": (set(), "it only lists the names of those modules"),
 }
 
 OF_ONE_SYSTEM = re.compile(

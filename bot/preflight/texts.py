@@ -7,7 +7,6 @@ from bot.basics.vocabulary import Language
 from bot.record.plain import to_plain
 from bot.runner_api.preflight import (
     BaseTest,
-    CommandOffer,
     CommandResult,
     CommandSearch,
     PlannedAgent,
@@ -15,6 +14,7 @@ from bot.runner_api.preflight import (
     Preflight,
     PreflightFinding,
     Problem,
+    ProposedCommands,
 )
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -57,17 +57,19 @@ def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[Preflig
     return [*others, *(PreflightFinding(problem, subject, detail) for (problem, detail), subject in joined.items())]
 
 
-def describe_command_offer(finding: PreflightFinding, offer: CommandOffer | None, language: Language) -> str | None:
-    """Say what ``offer`` proposes for a repository without tests, or return None if it is not about ``finding``."""
+def describe_proposed_commands(
+    finding: PreflightFinding, proposed: ProposedCommands | None, language: Language
+) -> str | None:
+    """Say which commands are ``proposed`` for a repository without tests, or return None if none is for ``finding``."""
     name = finding.subject
-    if offer is None or finding.problem is not Problem.NO_TESTS:
+    if proposed is None or finding.problem is not Problem.NO_TESTS:
         return None
-    if name in offer.commands:
-        first, *others = (f"`{command}`" for command in offer.commands[name].splitlines())
+    if name in proposed.commands:
+        first, *others = (f"`{command}`" for command in proposed.commands[name].splitlines())
         if others:
             return "\n".join((_render("offered_list", language, repository=name), first, *others))
         return _render("offered_tests", language, repository=name, command=first)
-    if name in offer.unfitting:
+    if name in proposed.unfitting:
         return _render("no_fitting_tests", language, repository=name)
     return None
 

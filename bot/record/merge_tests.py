@@ -1,4 +1,4 @@
-"""Defines a runner's offer to test merges, as it is sent and as it is stored."""
+"""Defines a runner's registration to test merges, as it is sent and as it is stored."""
 
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
@@ -24,7 +24,7 @@ def find_pattern(patterns: Iterable[RepositoryPattern], repository: str) -> Repo
 
 
 @dataclass(frozen=True, slots=True)
-class MergeTestOffer:
+class MergeTestRegistration:
     """Says that a process is ready to test merges with the commands of ``profile``."""
 
     profile: str

@@ -248,7 +248,7 @@ class AgentRunner:
         finally:
             self._is_doing_jobs = False
 
-    async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
+    async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Describe the profile for the loop of jobs."""
         fallbacks = self._fallbacks.list_usable(self._parts.profile)
         await end_abandoned_jobs(self._parts.folder, [self._parts.profile, *fallbacks], self._parts.environment)

@@ -145,7 +145,7 @@ class CommandSearch:
 
 
 @dataclass(frozen=True, slots=True)
-class CommandOffer:
+class ProposedCommands:
     """The test commands that ecos proposes for repositories that have none."""
 
     commands: dict[str, str]

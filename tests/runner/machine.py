@@ -39,10 +39,10 @@ CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
 @dataclass
 class _OneProfile:
     parts: RunnerParts
-    offer: OfferedProfile
+    offered_profile: OfferedProfile
 
-    async def list_offers(self, waiting):
-        return [self.offer]
+    async def list_offered_profiles(self, waiting):
+        return [self.offered_profile]
 
     def open_parts(self, profile):
         return nullcontext(self.parts)

@@ -16,7 +16,7 @@ from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.record.plain import to_plain
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -257,11 +257,11 @@ def test_offer_covers_exactly_the_repositories_that_have_a_test_command(general)
     accepted = {"a/x2": tested, "b/c": tested}
     profile = AgentLaunchProfile(PROFILE, test=place_in_root(*general), repositories=repositories, accepted=accepted)
 
-    offer = MergeTestOffer(PROFILE, profile.list_test_patterns())
+    registration = MergeTestRegistration(PROFILE, profile.list_test_patterns())
 
     for name in ("A/X1", "a/x2", "a/x3", "a/y", "a/z", "b/c", "b/d"):
-        assert offer.covers(name) == bool(profile.test_commands_for(name)), name
-        assert offer.find_pattern(name).commands_digest == profile.digest_commands_for(name), name
+        assert registration.covers(name) == bool(profile.test_commands_for(name)), name
+        assert registration.find_pattern(name).commands_digest == profile.digest_commands_for(name), name
     assert profile.digest_commands_for("a/x1") != profile.digest_commands_for("a/x3")
 
 

@@ -112,8 +112,10 @@ async def test_answer_is_not_used_if_another_runner_has_looked_for_its_quotes(pl
     bot = planner.machine.parts.bot
     await planner.ask()
     [posted] = planner.board.posted
-    offer = OfferedProfile(name=PROFILE, kinds=("planning",))
-    job = (await bot.call(TAKE_JOB, TakeJob(runner="first", profiles=(offer,), only=(posted.job.subject,)))).job
+    offered_profile = OfferedProfile(name=PROFILE, kinds=("planning",))
+    job = (
+        await bot.call(TAKE_JOB, TakeJob(runner="first", profiles=(offered_profile,), only=(posted.job.subject,)))
+    ).job
     answer = build_answer(build_issue(repository="web"))
     await bot.call(REPORT_JOB, ReportJob(lease=job.lease, result={"number": 1, "answer": answer}))
     await planner.lab.until(lambda: posted.order_number == 2)
@@ -262,7 +264,7 @@ async def test_next_request_for_jobs_cleans_up_after_a_killed_planner(planner, i
             environment=parts.environment, folder=parts.folder, bot=parts.bot, open_runner_parts=None, tell=print
         )
 
-    await profiles.list_offers([])
+    await profiles.list_offered_profiles([])
 
     assert not files.scratch.exists()
 

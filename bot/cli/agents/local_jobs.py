@@ -78,7 +78,7 @@ class LocalJobs:
             offers_profiles=not machine_kinds,
             own_subjects=subjects,
         )
-        # The offers of `ecos up` outlast it, for the comments written while ecos is off.
+        # The registrations of `ecos up` outlast it, for the comments written while ecos is off.
         runner = _LASTING_RUNNER_NAME if stays else secrets.token_hex(4)
         self.loop = JobLoop(self.bot, self.profiles, TakeJob(runner=runner, only=subjects, stays=stays), tell)
 

@@ -34,14 +34,14 @@ async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:
     inspection = await parts.bot.call(INSPECT, runs.Inspect(item))
     unlabelled = sum(issue.lacks_label for issue in inspection.issues) if request.plan else 0
     unapproved = sum(issue.unapproved is not None for issue in inspection.issues)
-    offers = []
+    questions = []
     if unapproved:
-        offers.append(f"to approve the text of {format_count(unapproved, 'issue')}")
+        questions.append(f"to approve the text of {format_count(unapproved, 'issue')}")
     if unlabelled:
-        offers.append(f"to label {format_count(unlabelled, 'issue')} {inspection.label}")
-    if not offers:
+        questions.append(f"to label {format_count(unlabelled, 'issue')} {inspection.label}")
+    if not questions:
         return ""
-    return f"Without --dry-run, this command first asks you whether {' and '.join(offers)}."
+    return f"Without --dry-run, this command first asks you whether {' and '.join(questions)}."
 
 
 async def _request_issue(parts: RunnerParts, item: str) -> None:

@@ -9,7 +9,7 @@ from functools import partial
 import click
 
 from bot.basics.errors import Outage, UserMistake
-from bot.cli.agents.local_registrations import list_local_offers
+from bot.cli.agents.local_registrations import list_local_registrations
 from bot.cli.client.awake import SleepGuard
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
@@ -123,11 +123,11 @@ def merge_command(
     sleep_guard = SleepGuard(environment)
     named = tuple(map(_parse_release, releases))
     waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
-    offers = list_local_offers(environment, partial(print_safe_text, err=True))
+    registrations = list_local_registrations(environment, partial(print_safe_text, err=True))
     asked = ListMerge(
         item,
         releases=named,
-        offers=offers,
+        offers=registrations,
         despite_checks_of=waived,
         despite_checks=despite_checks,
         wait_for_pins=wait_for_pins,
@@ -160,7 +160,7 @@ def merge_command(
             shown,
             despite_checks,
             releases=named,
-            offers=offers,
+            offers=registrations,
             despite_checks_of=waived,
             listed_at=merge_list.listed_at,
             wait_for_pins=wait_for_pins,

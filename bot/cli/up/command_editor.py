@@ -14,7 +14,7 @@ from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
-from bot.runner_api.preflight import CommandChange, CommandOffer
+from bot.runner_api.preflight import CommandChange, ProposedCommands
 
 if TYPE_CHECKING:
     from bot.runner.profiles.proposed_tests import ProposedTests
@@ -35,12 +35,14 @@ class LocalCommandEditor:
     async def has_script(self, name: str) -> bool:
         return await asyncio.to_thread(_has_script, self._terminal, name)
 
-    async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
-        return _build_offer(self._terminal, await asyncio.to_thread(_fetch_proposals, self._terminal, repositories))
+    async def offer_tests(self, repositories: Sequence[str]) -> ProposedCommands:
+        return _build_proposed_commands(
+            self._terminal, await asyncio.to_thread(_fetch_proposals, self._terminal, repositories)
+        )
 
     async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:
         async with self._saving:
-            return await asyncio.to_thread(_accept_offer, self._terminal, repositories, version)
+            return await asyncio.to_thread(_accept_commands, self._terminal, repositories, version)
 
 
 def _has_script(terminal: Terminal, name: str) -> bool:
@@ -52,10 +54,10 @@ def _has_script(terminal: Terminal, name: str) -> bool:
     return True
 
 
-def _accept_offer(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:
+def _accept_commands(terminal: Terminal, repositories: Sequence[str], version: str) -> bool:
     """Save the proposed commands if they are those that the user saw. Return whether they are."""
     proposals = _fetch_proposals(terminal, repositories)
-    if _build_offer(terminal, proposals).version != version:
+    if _build_proposed_commands(terminal, proposals).version != version:
         return False
     proposals.accept(terminal.environment)
     return True
@@ -73,12 +75,12 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "Propos
     return fetch_test_proposals(terminal, settings, wanting)
 
 
-def _build_offer(terminal: Terminal, proposals: "ProposedTests") -> CommandOffer:
+def _build_proposed_commands(terminal: Terminal, proposals: "ProposedTests") -> ProposedCommands:
     commands = {
         name: "\n".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())
     }
-    return CommandOffer(
+    return ProposedCommands(
         commands=commands,
         unfitting=tuple(proposals.unfitting),
         file=str(locate_accepted_tests(terminal.environment) or "tests.yml"),

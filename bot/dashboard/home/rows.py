@@ -10,7 +10,7 @@ from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.questions import QuestionRow
 from bot.dashboard.runs.rows import ProfileRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
-from bot.dashboard.starting.first_steps import FirstSteps, PlanFileOffers
+from bot.dashboard.starting.first_steps import FirstSteps, PlanFileList
 from bot.dashboard.starting.preflight import BaseTestNotice
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem
@@ -161,7 +161,7 @@ class HomeActions(TypedDict):
     """What one viewer can start, stop or mend now. It is not cached."""
 
     first_steps: FirstSteps
-    plan_files: PlanFileOffers
+    plan_files: PlanFileList
     can_type_plan: bool
     can_skip_planning: bool
     running: list[RunRow]

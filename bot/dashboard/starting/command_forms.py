@@ -27,9 +27,9 @@ async def handle_command_buttons(viewer: Viewer, request: Request) -> None:
     action, _, key = form.get("commands", "offer").partition(":")
     profile, _, repository = key.partition(":")
     if action == "offer":
-        await _accept_offer(viewer, request, form.get("untested", "").split(), form.get("test_offer", ""))
+        await _accept_commands(viewer, request, form.get("untested", "").split(), form.get("test_offer", ""))
     elif action == "add":
-        await _accept_offer(viewer, request, [repository], form.get(f"addition-version:{key}", ""))
+        await _accept_commands(viewer, request, [repository], form.get(f"addition-version:{key}", ""))
     elif action == "accept":
         await _accept_found(viewer, request, profile, repository, form.get(f"found-version:{key}", ""))
     elif action in ("ask", "discard"):
@@ -117,7 +117,7 @@ async def _save_change(viewer: Viewer, request: Request, change: CommandChange) 
     _require_service(viewer, request).base_tests.repeat_problems(change.repository)
 
 
-async def _accept_offer(viewer: Viewer, request: Request, repositories: list[str], version: str) -> None:
+async def _accept_commands(viewer: Viewer, request: Request, repositories: list[str], version: str) -> None:
     """Save the test commands that ecos has proposed, and the form has shown."""
     names = sorted(list_visible_repositories(viewer).intersection(repositories))
     try:

@@ -14,10 +14,10 @@ from bot.preflight.texts import (
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
-    CommandOffer,
     CommandSearch,
     PlannedCommands,
     Preflight,
+    ProposedCommands,
 )
 from bot.system.terminal import shell_join
 
@@ -70,14 +70,14 @@ class RepositoryRow:
     is_edited: bool = False
     profile_file: str
     search: SearchRow | None
-    addition: CommandOffer | None
+    addition: ProposedCommands | None
     """The further commands that ecos finds, if the repository has some already."""
 
 
 def list_repository_rows(
     preflight: Preflight,
     searches: Sequence[CommandSearch],
-    additions: Sequence[CommandOffer],
+    additions: Sequence[ProposedCommands],
     language: Language,
     *,
     can_edit: bool,
@@ -90,13 +90,13 @@ def list_repository_rows(
         for key in by_key
         if key not in listed and key[1] in preflight.repositories
     ]
-    offers = {name: offer for offer in additions for name in offer.commands}
+    additions_by_name = {name: proposed for proposed in additions for name in proposed.commands}
     return [
         _build_row(
             planned,
             preflight.find_base_test(planned),
             search=by_key.get((planned.profile, planned.repository)),
-            addition=None if planned.is_remote else offers.get(planned.repository),
+            addition=None if planned.is_remote else additions_by_name.get(planned.repository),
             can_edit=can_edit and not planned.is_remote,
             can_search=planned.profile not in ("", *preflight.scripts),
             language=language,
@@ -119,7 +119,7 @@ def _build_row(
     test: BaseTest | None,
     *,
     search: SearchRow | None,
-    addition: CommandOffer | None,
+    addition: ProposedCommands | None,
     can_edit: bool,
     can_search: bool,
     language: Language,

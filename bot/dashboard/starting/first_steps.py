@@ -19,7 +19,7 @@ from bot.work.plan import compute_progress
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
-MAX_OFFERS_PER_LIST = 5
+MAX_ROWS_PER_LIST = 5
 MIN_OPEN_ENTRIES = 2
 
 
@@ -54,7 +54,7 @@ class FirstSteps:
 
 
 @dataclass(frozen=True)
-class PlanFileOffers:
+class PlanFileList:
     """The first few plan files, and the number of all."""
 
     rows: list[PlanFileRow]
@@ -73,7 +73,7 @@ def find_first_steps(viewer: Viewer) -> Candidates:
     state = work.state
     plans = _list_open_issues_newest_first(work.masters, work)
     has_begun = AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.find_child_work_items, work.masters))
-    checklists = [*islice(_find_checklists(work), MAX_OFFERS_PER_LIST)]
+    checklists = [*islice(_find_checklists(work), MAX_ROWS_PER_LIST)]
     if has_begun:
         return Candidates(is_new=False, checklists=checklists)
     unsplit = (plan for plan in plans if compute_progress(plan, work).open_count)
@@ -82,8 +82,8 @@ def find_first_steps(viewer: Viewer) -> Candidates:
     return Candidates(
         is_new=True,
         checklists=checklists,
-        plans=[*islice(unsplit, MAX_OFFERS_PER_LIST)],
-        issues=[*islice(ready, MAX_OFFERS_PER_LIST)],
+        plans=[*islice(unsplit, MAX_ROWS_PER_LIST)],
+        issues=[*islice(ready, MAX_ROWS_PER_LIST)],
     )
 
 
@@ -98,10 +98,10 @@ async def add_buttons(candidates: Candidates, viewer: Viewer) -> FirstSteps:
     )
 
 
-async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PlanFileOffers:
+async def offer_plan_files(viewer: Viewer, parts: BotParts) -> PlanFileList:
     files = list_visible_files(viewer)
-    return PlanFileOffers(
-        rows=await build_file_rows(viewer, parts, files[:MAX_OFFERS_PER_LIST]),
+    return PlanFileList(
+        rows=await build_file_rows(viewer, parts, files[:MAX_ROWS_PER_LIST]),
         total=len(files),
         gaps=list_incomplete_repositories(viewer.audience.state, viewer.sees),
     )

@@ -15,13 +15,13 @@ from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
 from bot.preflight.texts import (
     describe_base_test,
-    describe_command_offer,
     describe_finding,
+    describe_proposed_commands,
     describe_search,
     describe_settings,
 )
 from bot.preflight.time_limit import QUICK_CHECK_SECONDS
-from bot.runner_api.preflight import CommandOffer, PreflightRequest, Problem
+from bot.runner_api.preflight import PreflightRequest, Problem, ProposedCommands
 from bot.system.tasks import wait_for
 
 
@@ -33,7 +33,7 @@ class PreflightCard(TypedDict):
     bases: list[str]
     """The tests of default branches that have no problem."""
     is_testing: bool
-    test_offer: CommandOffer | None
+    test_offer: ProposedCommands | None
     repositories: list[RepositoryRow]
     """The commands of each repository, if a runner has reported them."""
 
@@ -69,16 +69,16 @@ async def describe_preflight(
     local = [planned for planned in preflight.commands if not planned.is_remote]
     lacking = {planned.repository for planned in local if not planned.test}
     untested = [row.subject for row in preflight.findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
-    # An offer reads a repository's manifests, which is too much for all repositories with work.
+    # Proposing commands reads a repository's manifests, which is too much for all repositories with work.
     tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
-    offer, *additions = await asyncio.gather(
-        _fetch_offer(untested, parts), *(_fetch_offer([name], parts) for name in sorted(tested))
+    proposed, *additions = await asyncio.gather(
+        _fetch_proposed_commands(untested, parts), *(_fetch_proposed_commands([name], parts) for name in sorted(tested))
     )
     return {
         "settings": describe_settings(preflight, language),
         "warnings": [
             *(
-                describe_command_offer(finding, offer, language) or describe_finding(finding, language)
+                describe_proposed_commands(finding, proposed, language) or describe_finding(finding, language)
                 for finding in preflight.findings
                 if not (offers_adoption and finding.problem is Problem.NOT_ADOPTED)
             ),
@@ -86,16 +86,16 @@ async def describe_preflight(
         ],
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
-        "test_offer": offer,
+        "test_offer": proposed,
         "repositories": list_repository_rows(
             preflight, searches, [*filter(None, additions)], language, can_edit=can_edit
         ),
     }
 
 
-async def _fetch_offer(repositories: list[str], parts: BotParts) -> CommandOffer | None:
+async def _fetch_proposed_commands(repositories: list[str], parts: BotParts) -> ProposedCommands | None:
     if repositories and parts.preflight and parts.preflight.editor:
-        # Without an offer, the warning names the command that makes one.
+        # Without proposed commands, the warning names the command that proposes some.
         with suppress(Outage, Misconfigured, TimeoutError):
             return await wait_for(parts.preflight.editor.offer_tests(repositories), QUICK_CHECK_SECONDS)
     return None

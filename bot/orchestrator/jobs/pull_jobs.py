@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs.job import CodeOrigin, Job, TestedCommands
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
@@ -64,5 +64,9 @@ def find_code_origin(profile: str, pulls: Iterable[IssueId], state: State) -> Co
         was_wrapped = any(result.has_wrapper for result in results)
         return CodeOrigin(profile, was_wrapped, is_remote=any(result.is_remote for result in results))
     # Of work without a test, and of an older runner's, only the offers tell.
-    wrappers = {offer.has_wrapper for offer in MERGE_TEST_OFFERS.of(state).values() if offer.profile == profile}
+    wrappers = {
+        registration.has_wrapper
+        for registration in MERGE_TEST_REGISTRATIONS.of(state).values()
+        if registration.profile == profile
+    }
     return CodeOrigin(profile, False if wrappers == {False} else None)

@@ -45,12 +45,12 @@ class LocalProfiles:
     _enrolled: set[str] = field(default_factory=set)
     _told: set[str] = field(default_factory=set)
 
-    async def list_offers(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
+    async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Read the profiles anew, so that no job runs with a wrapper or commands that the user has replaced."""
         self._offered[MACHINE_PROFILE] = AgentLaunchProfile(MACHINE_PROFILE)
-        offers = [OfferedProfile(name=MACHINE_PROFILE, kinds=self.machine_kinds)] if self.machine_kinds else []
+        profiles = [OfferedProfile(name=MACHINE_PROFILE, kinds=self.machine_kinds)] if self.machine_kinds else []
         if not self.offers_profiles:
-            return offers
+            return profiles
         recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
         # Nobody has chosen the profile of such a job, so one of that name here would be a guess.
         waiting = [job for job in waiting if job.kind not in MACHINE_KINDS]
@@ -59,29 +59,29 @@ class LocalProfiles:
             job.profile for job in waiting if job.is_personal and (job.obstacle or job.subject in self.own_subjects)
         ]
         loaded: dict[str, AgentLaunchProfile] = {}
-        for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(offers)]:
+        for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(profiles)]:
             own_jobs = [job for job in waiting if job.profile == name]
             try:
                 profile = await asyncio.to_thread(load_local_profile, name, self.folder, self.environment)
                 if name in chosen:
                     await self._enroll(profile)
             except (Misconfigured, Outage, UserMistake, OSError) as error:
-                offers.append(OfferedProfile(name=name, fault=str(error)[:MAX_OUTPUT_CHARS]))
+                profiles.append(OfferedProfile(name=name, fault=str(error)[:MAX_OUTPUT_CHARS]))
                 self._tell_of_fault([job for job in own_jobs if job.obstacle], error)
                 continue
             loaded[name] = profile
             if name in recorded:
-                offers.append(offer_profile(profile))
+                profiles.append(offer_profile(profile))
             else:
                 chosen_kinds = {job.kind for job in own_jobs if job.is_personal}
-                offers.append(offer_profile(profile, chosen_kinds))
+                profiles.append(offer_profile(profile, chosen_kinds))
         for fallback in [other for name in recorded if name in loaded for other in loaded[name].fallback_profiles]:
-            if len(offers) < MAX_PROFILES_PER_RUNNER and all(offer.name != fallback.name for offer in offers):
+            if len(profiles) < MAX_PROFILES_PER_RUNNER and all(offered.name != fallback.name for offered in profiles):
                 loaded[fallback.name] = fallback
-                offers.append(offer_profile(fallback, FALLBACK_KINDS))
+                profiles.append(offer_profile(fallback, FALLBACK_KINDS))
         self._offered |= loaded
         await end_abandoned_jobs(self.folder, self._offered.values(), self.environment)
-        return offers
+        return profiles
 
     async def _enroll(self, profile: AgentLaunchProfile) -> None:
         """Make sure that the bot knows ``profile``, and the user its risk. Raises Outage and OSError."""

@@ -45,7 +45,7 @@ _WORDS_BY_OBSTACLE = {
 class JobProfiles(Protocol):
     """The profiles with which a process does jobs."""
 
-    async def list_offers(self, waiting: Sequence[WaitingJob]) -> Sequence[OfferedProfile]:
+    async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> Sequence[OfferedProfile]:
         """Describe the profiles for the next request. ``waiting`` has the jobs of the last answer."""
 
     def open_parts(self, profile: str) -> AbstractAsyncContextManager["RunnerParts"]:
@@ -120,8 +120,8 @@ class JobLoop:
 
     async def _ask_for_job(self) -> TakeResult:
         self._has_news.clear()
-        offers = await self._profiles.list_offers(self.waiting)
-        request = replace(self._request, profiles=tuple(offers), held=tuple(self._tasks))
+        profiles = await self._profiles.list_offered_profiles(self.waiting)
+        request = replace(self._request, profiles=tuple(profiles), held=tuple(self._tasks))
         try:
             return await self._bot.call(TAKE_JOB, request)
         except (Misconfigured, UserMistake) as refusal:

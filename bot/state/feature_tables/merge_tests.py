@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, IssueId, RepoId, TextId
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.record.pins import PinTrial
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -112,8 +112,8 @@ MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
 """The last tests of the merge of each pull request, oldest first."""
 USER_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
 """For a library's pull request, the last test of each user outside its merge. The user's files come first."""
-MERGE_TEST_OFFERS = FeatureTable("merge-test-offers", str, MergeTestOffer, whole=True)
-"""The offer of each runner that waits for work, by ``profile/name``. One that has crashed is expected back."""
+MERGE_TEST_REGISTRATIONS = FeatureTable("merge-test-offers", str, MergeTestRegistration, whole=True)
+"""The registration of each runner that waits for work, by ``profile/name``. One that has crashed is expected back."""
 
 
 def list_merge_tests(pull: IssueId, state: State) -> tuple[MergeTest, ...]:

@@ -7,8 +7,8 @@ from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs import job as types
 from bot.orchestrator.jobs.job import CodeOrigin
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
-from bot.record.merge_tests import MergeTestOffer
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+from bot.record.merge_tests import MergeTestRegistration
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
 from bot.state.feature_tables.repairs import REPAIRS, RepairState
 from tests.features.agents.runs.booking_harness import (
@@ -41,8 +41,12 @@ def record_results(*results, pull=PULL):
     return PULL_TESTS, pull, PullTests(results)
 
 
-def offer(has_wrapper, profile=PROFILE):
-    return MERGE_TEST_OFFERS, f"{profile}/{has_wrapper}", MergeTestOffer(profile, (), has_wrapper=has_wrapper)
+def registration(has_wrapper, profile=PROFILE):
+    return (
+        MERGE_TEST_REGISTRATIONS,
+        f"{profile}/{has_wrapper}",
+        MergeTestRegistration(profile, (), has_wrapper=has_wrapper),
+    )
 
 
 def test_job_needs_all_repositories_that_the_work_uses_and_its_newest_commands():
@@ -58,21 +62,21 @@ def test_job_needs_all_repositories_that_the_work_uses_and_its_newest_commands()
 @pytest.mark.parametrize(
     ("results", "rows", "code"),
     [
-        ([build_result()], [offer(True)], [OWN_CODE]),
-        ([build_result(has_wrapper=True), build_result()], [offer(False)], [CodeOrigin(PROFILE, True)]),
+        ([build_result()], [registration(True)], [OWN_CODE]),
+        ([build_result(has_wrapper=True), build_result()], [registration(False)], [CodeOrigin(PROFILE, True)]),
         ([build_result(is_remote=True), build_result()], [], [CodeOrigin(PROFILE, False, is_remote=True)]),
         ([build_result(has_wrapper=None)], [], [CodeOrigin(PROFILE, None)]),
-        ([build_result("helper")], [offer(False, "helper")], [CodeOrigin(PROFILE, None)]),
-        ([], [offer(False)], [OWN_CODE]),
-        ([], [offer(False), offer(True)], [CodeOrigin(PROFILE, None)]),
-        ([], [offer(False), offer(None)], [CodeOrigin(PROFILE, None)]),
+        ([build_result("helper")], [registration(False, "helper")], [CodeOrigin(PROFILE, None)]),
+        ([], [registration(False)], [OWN_CODE]),
+        ([], [registration(False), registration(True)], [CodeOrigin(PROFILE, None)]),
+        ([], [registration(False), registration(None)], [CodeOrigin(PROFILE, None)]),
         ([build_result(), build_result("helper", has_wrapper=True)], [], [OWN_CODE, CodeOrigin("helper", True)]),
         ([build_result(), build_result("helper", is_remote=True)], [], [OWN_CODE, CodeOrigin("helper", False, True)]),
         ([build_result(), build_result("tester", is_remote=True)], [], [OWN_CODE]),
         ([], [(REPAIRS, PULL, RepairState())], []),
     ],
 )
-def test_code_counts_as_unwrapped_only_if_all_results_or_else_all_offers_say_so(results, rows, code):
+def test_code_counts_as_unwrapped_only_if_all_results_or_else_all_registrations_say_so(results, rows, code):
     assert describe_job(record_results(*results), *rows).code == tuple(code)
 
 

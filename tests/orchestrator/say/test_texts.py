@@ -135,7 +135,7 @@ STRINGS = {
     "CrewAnswered.step": "one of our own steps",
     "MergeCleared.base_commit": "the id of a commit",
     "MergeEnded.merge_commit": "the id of a commit",
-    "MergeTestOfferChanged.runner": "a registered agent, and the short name of its runner",
+    "MergeTestRegistrationChanged.runner": "a registered agent, and the short name of its runner",
     "MergeHeadMoved.head": "the id of a commit",
     "DraftFailed.choice_problem": "one of ecos's own three words",
     "DraftFailed.trouble": "written by earlier versions only",

@@ -39,7 +39,7 @@ class ScriptedBot(BotConnection):
 
 
 class NoProfiles:
-    async def list_offers(self, waiting):
+    async def list_offered_profiles(self, waiting):
         return []
 
     def open_parts(self, profile):
@@ -140,4 +140,4 @@ async def test_profile_that_has_never_run_here_does_not_compete_with_a_connected
     )
     job = WaitingJob(kind="planning", subject="draft", profile="kilo", is_personal=True, obstacle=obstacle)
 
-    assert [offer.name for offer in await profiles.list_offers([job])] == offered
+    assert [offered_profile.name for offered_profile in await profiles.list_offered_profiles([job])] == offered

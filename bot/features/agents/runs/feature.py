@@ -27,7 +27,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MERGE_TESTS, USER_TESTS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, MERGE_TESTS, USER_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
@@ -59,7 +59,7 @@ AGENT_RUNS_FEATURE = Feature(
         PULL_TESTS,
         MERGE_TESTS,
         USER_TESTS,
-        MERGE_TEST_OFFERS,
+        MERGE_TEST_REGISTRATIONS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
         PLAN_REVIEWS,

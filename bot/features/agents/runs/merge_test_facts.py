@@ -12,11 +12,11 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.merge_tests import (
     MAX_TESTS_PER_PULL,
-    MERGE_TEST_OFFERS,
+    MERGE_TEST_REGISTRATIONS,
     MERGE_TESTS,
     USER_TESTS,
     MergeTest,
@@ -62,28 +62,28 @@ class UserTested(Fact):
 
 
 @kind("merge-test-offer-called")
-class MergeTestOfferCalled(FeatureInbound):
+class MergeTestRegistrationCalled(FeatureInbound):
     """A runner offers to test merges, or with ``None`` says that it has stopped."""
 
     runner: str
-    offer: MergeTestOffer | None
+    offer: MergeTestRegistration | None
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("merge-test-offer-changed")
-class MergeTestOfferChanged(Fact):
-    """``runner`` has this offer to test merges now, or with ``None`` no longer has one."""
+class MergeTestRegistrationChanged(Fact):
+    """``runner`` has this registration to test merges now, or with ``None`` no longer has one."""
 
     runner: str
-    offer: MergeTestOffer | None
+    offer: MergeTestRegistration | None
 
 
 def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
-    """Record an offer or a test. After a failure, an agent is to look at its work with the new base."""
+    """Record a registration or a test. After a failure, an agent is to look at its work with the new base."""
     state = situation.known
     match inbound:
-        case MergeTestOfferCalled(runner, offer):
-            return Decision((MergeTestOfferChanged(runner, offer), TerminalCommandAnswered(())))
+        case MergeTestRegistrationCalled(runner, registration):
+            return Decision((MergeTestRegistrationChanged(runner, registration), TerminalCommandAnswered(())))
         case MergeTestCalled(pull, test):
             facts: list[Fact] = [MergeTested(pull, test)]
             if test.outcome is MergeTestOutcome.FAILED and is_agent_pull(pull, state):
@@ -111,18 +111,18 @@ def _store_user_test(branch: State, fact: UserTested, index: Index, now: Instant
     USER_TESTS.put(branch, fact.item, (*of_others, replace(fact.test, entry=index)), index)
 
 
-def _store_offer(branch: State, fact: MergeTestOfferChanged, index: Index, now: Instant) -> None:
+def _store_registration(branch: State, fact: MergeTestRegistrationChanged, index: Index, now: Instant) -> None:
     if fact.offer:
-        MERGE_TEST_OFFERS.put(branch, fact.runner, fact.offer, index)
+        MERGE_TEST_REGISTRATIONS.put(branch, fact.runner, fact.offer, index)
     else:
-        MERGE_TEST_OFFERS.drop(branch, fact.runner, index)
+        MERGE_TEST_REGISTRATIONS.drop(branch, fact.runner, index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
 FOLDS = (
     FactFold(MergeTested, _store_test),
     FactFold(UserTested, _store_user_test),
-    FactFold(MergeTestOfferChanged, _store_offer),
+    FactFold(MergeTestRegistrationChanged, _store_registration),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(MergeTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
@@ -133,9 +133,11 @@ LOG_DESCRIPTIONS = (
     # These two tell nothing of the user, which may be hidden from the readers of the pull request.
     LogDescription(UserTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
     LogDescription(UserTested, lambda fact, log: f"a test for the merge of {log.format_item(fact.item)} has ended"),
-    LogDescription(MergeTestOfferCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"),
     LogDescription(
-        MergeTestOfferChanged,
+        MergeTestRegistrationCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"
+    ),
+    LogDescription(
+        MergeTestRegistrationChanged,
         lambda fact, log: f"the runner {fact.runner} {'tests' if fact.offer else 'no longer tests'} merges",
     ),
 )

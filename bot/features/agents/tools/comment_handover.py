@@ -29,7 +29,7 @@ _LIST_NAMES: tuple[_ListName, ...] = ("comments", "reviews", "plan_comments")
 _Entry = ContextEntry | ReviewRow
 
 
-class _Offer(NamedTuple):
+class _OfferedComment(NamedTuple):
     entry: _Entry
     version: str
 
@@ -42,13 +42,13 @@ class CommentHandover:
         self._state = caller.state
         self._item = item
         self._run = AGENT_RUNS.of(self._state).get(item) if caller.grant.only == item else None
-        self._offers: dict[int, _Offer] = {}
+        self._offered_comments: dict[int, _OfferedComment] = {}
         """By the identity of the entry, since two comments can be alike."""
 
     def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
         """Note that ``entry`` stands for ``comment`` in ``thread``."""
         if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
-            self._offers[id(entry)] = _Offer(entry, name_comment_version(comment, body))
+            self._offered_comments[id(entry)] = _OfferedComment(entry, name_comment_version(comment, body))
 
     @contextmanager
     def spare_unanswered(self, report: ContextReport) -> Iterator[None]:
@@ -75,14 +75,14 @@ class CommentHandover:
         booking = find_booking(attempt.profile, attempt.token, self._state)
         if booking is None or booking.time:  # Its prompt is made. A runner that resumes the tests asks too.
             return
-        offers = (offer for name in _LIST_NAMES for offer in self._list_offers(report, name))
-        versions = {offer.version for offer in offers if not offer.entry.get("cut")}
+        offered_comments = (offered for name in _LIST_NAMES for offered in self._list_offered_comments(report, name))
+        versions = {offered.version for offered in offered_comments if not offered.entry.get("cut")}
         if not versions.issubset(list_handed_versions(self._item, attempt.token, self._state)):
             receipt = CommentReceipt(attempt.token, tuple(sorted(versions)))
             await calls.submit(f"call:{calls.salt().hex()}", CommentsFetched(self._item, receipt), ())
 
-    def _list_offers(self, report: ContextReport, name: _ListName) -> list[_Offer]:
-        return [offer for entry in _get_entries(report, name) if (offer := self._offers.get(id(entry)))]
+    def _list_offered_comments(self, report: ContextReport, name: _ListName) -> list[_OfferedComment]:
+        return [offered for entry in _get_entries(report, name) if (offered := self._offered_comments.get(id(entry)))]
 
     def _list_unanswered(self, report: ContextReport, name: _ListName) -> list[_Entry]:
         if self._run is None or len(self._run.attempts) < 2:  # At first, all comments are part of the task.
@@ -92,9 +92,9 @@ class CommentHandover:
             issues.update(list_issues_closed_by(self._run.pull, self._state))
         delivered = {version for issue in issues for version in map_delivered_versions(issue, self._state)}
         return [
-            offer.entry
-            for offer in self._list_offers(report, name)
-            if offer.version not in delivered and offer.entry["origin"] == "maintainer"
+            offered.entry
+            for offered in self._list_offered_comments(report, name)
+            if offered.version not in delivered and offered.entry["origin"] == "maintainer"
         ]
 
 

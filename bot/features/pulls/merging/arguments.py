@@ -6,7 +6,7 @@ from enum import StrEnum
 from bot.api.arguments import JsonObject
 from bot.basics.frozen import dataclass
 from bot.findings.remark import Remark
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 
 UNREADABLE_STAGE = "unreadable"
 """The stage of a row that is left out since GitHub keeps failing."""
@@ -177,7 +177,7 @@ class ListMerge:
     only_request: bool = False
     """Whether to leave out what a new request would take, which saves the calls to GitHub."""
     releases: tuple[NamedRelease, ...] = ()
-    offers: tuple[MergeTestOffer, ...] = ()
+    offers: tuple[MergeTestRegistration, ...] = ()
     """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     despite_checks: bool = False
@@ -222,7 +222,7 @@ class RequestMerge:
     despite_checks: bool = False
     cancel: bool = False
     releases: tuple[NamedRelease, ...] = ()
-    offers: tuple[MergeTestOffer, ...] = ()
+    offers: tuple[MergeTestRegistration, ...] = ()
     """The tests that the caller does itself, besides those of the runners that wait for work."""
     despite_checks_of: tuple[str, ...] = ()
     """The pull requests to merge despite their checks, if that is not to hold for all."""

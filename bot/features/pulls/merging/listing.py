@@ -38,7 +38,7 @@ from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_readings import get_change_reach
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
@@ -70,7 +70,7 @@ class MergeListing:
     def pin_pulls(
         self,
         state: State,
-        offers: Sequence[MergeTestOffer] = (),
+        registrations: Sequence[MergeTestRegistration] = (),
         *,
         releases: Sequence[NamedRelease] = (),
         wait_for_pins: bool = False,
@@ -91,7 +91,11 @@ class MergeListing:
                 may_update=pull in self.updatable,
                 reach=self.reaches.get(pull, ChangeReach.ALL_USERS),
                 test_plan=plan_merge_test(
-                    pull, remote_pull.head_commit, state, is_trusted=pull in self.trusted, own_offers=offers
+                    pull,
+                    remote_pull.head_commit,
+                    state,
+                    is_trusted=pull in self.trusted,
+                    own_registrations=registrations,
                 ),
             )
             for pull, remote_pull in self.pulls.items()

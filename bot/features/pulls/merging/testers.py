@@ -8,11 +8,16 @@ from bot.features.pulls.merging.selection import is_by_outsider
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job, find_code_origin
 from bot.orchestrator.jobs.rights import find_job_obstacle
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.job_waits import JobObstacle
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_finished_tests
+from bot.state.feature_tables.merge_tests import (
+    MERGE_TEST_REGISTRATIONS,
+    MergeTestGap,
+    MergeTestOutcome,
+    list_finished_tests,
+)
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull, UntestedReason, find_merge_request
 from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state, is_open_same_repo_pull
@@ -22,13 +27,13 @@ MERGE_TEST_KIND = "merge_test"
 
 
 def plan_merge_test(
-    pull: IssueId, head: str, state: State, *, is_trusted: bool, own_offers: Sequence[MergeTestOffer] = ()
+    pull: IssueId, head: str, state: State, *, is_trusted: bool, own_registrations: Sequence[MergeTestRegistration] = ()
 ) -> MergeTestPlan:
     """Return whose job it is to test the merge of ``pull`` at ``head`` if something has moved.
 
-    Work that had a test gets one, whether or not a runner is there. Any other needs an offer.
+    Work that had a test gets one, whether or not a runner is there. Any other needs a registration.
     ``is_trusted`` says that it comes from a branch of its own repository, and that its author may write there.
-    ``own_offers`` are those of the command that asks for the merge.
+    ``own_registrations`` are those of the command that asks for the merge.
     """
     if not is_trusted:
         return MergeTestPlan(untested=UntestedReason.UNTRUSTED)
@@ -36,18 +41,20 @@ def plan_merge_test(
     if results and results[-1].only_in_workspace:
         return MergeTestPlan(untested=UntestedReason.WORKSPACE)
     repository = str(state.repositories[pull.repo].snapshot.name)
-    stored = MERGE_TEST_OFFERS.of(state)
-    offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
+    stored = MERGE_TEST_REGISTRATIONS.of(state)
+    registrations = (*own_registrations, *(stored[runner] for runner in sorted(stored)))
     if results:
         maker = get_repair_state(pull, state).maker
         profile = maker if _has_vouched_for(maker, pull, state) else results[-1].profile
     else:
-        offers = tuple(offer for offer in offers if _is_offer_for(offer, pull, state))
-        profile = next((offer.profile for offer in offers if offer.covers(repository)), "")
+        registrations = tuple(
+            registration for registration in registrations if _is_registered_for(registration, pull, state)
+        )
+        profile = next((registration.profile for registration in registrations if registration.covers(repository)), "")
     if not profile:
-        return MergeTestPlan(untested=UntestedReason.NO_COMMAND if offers else UntestedReason.NO_RUNNER)
-    # The command that asks has just read the profile. A stored offer may be of a runner that has crashed.
-    digest = _join_digests(profile, repository, own_offers) or _join_digests(profile, repository, offers)
+        return MergeTestPlan(untested=UntestedReason.NO_COMMAND if registrations else UntestedReason.NO_RUNNER)
+    # The command that asks has just read the profile. A stored registration may be of a runner that has crashed.
+    digest = _join_digests(profile, repository, own_registrations) or _join_digests(profile, repository, registrations)
     return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest)
 
 
@@ -63,24 +70,26 @@ def _has_vouched_for(profile: str, pull: IssueId, state: State) -> bool:
     return has_passed and get_repair_state(pull, state).maker == profile
 
 
-def _is_offer_for(offer: MergeTestOffer, pull: IssueId, state: State) -> bool:
-    """Return whether the runner of ``offer`` would get the test of ``pull``, which has had none."""
+def _is_registered_for(registration: MergeTestRegistration, pull: IssueId, state: State) -> bool:
+    """Return whether the runner of ``registration`` would get the test of ``pull``, which has had none."""
     maker = get_repair_state(pull, state).maker
     # A runner's work stays with its profile, since nothing says which commands suit it.
-    if maker != offer.profile and maker in PROFILE_ACCOUNTS.of(state):
+    if maker != registration.profile and maker in PROFILE_ACCOUNTS.of(state):
         return False
-    return is_offer_for_job(offer, describe_test_job(pull, offer.profile, state), state, has_wrapper=False)
+    return is_registered_for_job(
+        registration, describe_test_job(pull, registration.profile, state), state, has_wrapper=False
+    )
 
 
-def is_offer_for_job(offer: MergeTestOffer, job: Job, state: State, *, has_wrapper: bool) -> bool:
-    """Return whether the runner of ``offer`` would be allowed to take ``job``."""
-    agent = find_agent_by_name(offer.profile, state)
+def is_registered_for_job(registration: MergeTestRegistration, job: Job, state: State, *, has_wrapper: bool) -> bool:
+    """Return whether the runner of ``registration`` would be allowed to take ``job``."""
+    agent = find_agent_by_name(registration.profile, state)
     if agent is None:
         return False
     taker = replace(
-        _imagine_taker(offer.profile, is_remote=offer.is_remote),
+        _imagine_taker(registration.profile, is_remote=registration.is_remote),
         works=frozenset(find_agent_repositories(agent, state)),
-        takes_all_jobs=offer.takes_all_jobs,
+        takes_all_jobs=registration.takes_all_jobs,
         kinds=frozenset([job.kind]),
         has_wrapper=has_wrapper,
     )
@@ -92,9 +101,13 @@ def _imagine_taker(profile: str, *, is_remote: bool) -> Taker:
     return Taker(agent=profile, runner="", profile=profile, kinds=kinds, works=frozenset(), is_operators=not is_remote)
 
 
-def _join_digests(profile: str, repository: str, offers: Sequence[MergeTestOffer]) -> str:
-    """Return the digest of the commands that ``profile`` offers. If its offers differ, no commit's result has that."""
-    digests = {offer.find_pattern(repository).commands_digest for offer in offers if offer.profile == profile}
+def _join_digests(profile: str, repository: str, registrations: Sequence[MergeTestRegistration]) -> str:
+    """Return the digest of the commands of ``profile``. If its registrations differ, no commit's result has that."""
+    digests = {
+        registration.find_pattern(repository).commands_digest
+        for registration in registrations
+        if registration.profile == profile
+    }
     return " ".join(sorted(filter(None, digests)))
 
 

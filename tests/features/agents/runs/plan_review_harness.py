@@ -49,7 +49,7 @@ class PlanHarness(JointHarness):
 
     def ask_for_review(self, **fields):
         name = next(self.names)
-        offer = self.ask(
+        result = self.ask(
             TakePlanReview(
                 profile=PROFILE,
                 name=name,
@@ -59,9 +59,9 @@ class PlanHarness(JointHarness):
                 **fields,
             )
         )
-        if offer.job:
+        if result.job:
             self.review_name = name
-        return offer
+        return result
 
     def take(self, **fields):
         self.settle()

@@ -279,9 +279,9 @@ def test_polling_bot_tells_the_runner_to_wait_until_it_has_read_the_last_push():
     harness.settle()
     harness.do_issue()
 
-    offer = harness.ask_for_review()
+    result = harness.ask_for_review()
 
-    assert (offer.job, offer.is_coming) == (None, True)
+    assert (result.job, result.is_coming) == (None, True)
     assert harness.take()
 
 

@@ -6,8 +6,8 @@ from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.preflight.texts import (
     describe_base_test,
-    describe_command_offer,
     describe_command_outcome,
+    describe_proposed_commands,
     describe_settings,
     summarize_base_test,
 )
@@ -18,7 +18,7 @@ from bot.runner.testing.base_results import describe_suite_run
 from bot.runner.testing.comparison import NewFailure
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.wording import describe_new_failures
-from bot.runner_api.preflight import BaseTest, CommandOffer, PlannedCommands, Preflight, PreflightFinding, Problem
+from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightFinding, Problem, ProposedCommands
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport
@@ -121,10 +121,10 @@ def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
 @pytest.mark.parametrize("language", Language)
 def test_several_commands_get_a_line_each(language):
     planned = PlannedCommands("kilo", "acme/api", setup=("uv sync",), test=("pytest", "npm test (in web)"))
-    offer = CommandOffer({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
+    proposed = ProposedCommands({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
 
     (settings,) = describe_settings(Preflight(commands=(planned,)), language)
-    offered = describe_command_offer(PreflightFinding(Problem.NO_TESTS, "acme/api"), offer, language)
+    offered = describe_proposed_commands(PreflightFinding(Problem.NO_TESTS, "acme/api"), proposed, language)
 
     for text in (settings, offered):
         assert [line.split("`")[1] for line in text.splitlines()[1:]] == ["uv sync", "pytest", "npm test (in web)"]

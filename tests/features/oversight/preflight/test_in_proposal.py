@@ -68,8 +68,8 @@ class Thread(AgentHarness, SplitHarness):
         kinds = set()
         for _ in range(10):
             self.run(self.request(GRANTED, Next("kilo", "far", slot=9)))
-            offer = TakeJob(runner="far", profiles=(OfferedProfile(name="kilo", kinds=(*RESULTS,)),))
-            if job := self.run(self.request(GRANTED, offer)).job:
+            request = TakeJob(runner="far", profiles=(OfferedProfile(name="kilo", kinds=(*RESULTS,)),))
+            if job := self.run(self.request(GRANTED, request)).job:
                 kinds.add(job.kind)
                 report = ReportJob(lease=job.lease, result=to_plain(RESULTS[job.kind]), is_last=True)
                 self.run(self.request(GRANTED, report))

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.outside.announcing import add_outside_users, lis
 from bot.features.pulls.merging.outside.guard import judge_user_tests
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
-from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.policy import Agent
 from bot.state.feature_tables.merge_tests import (
     USER_TESTS,
@@ -31,7 +31,7 @@ FOLLOWER = OutsideUser(APP.repo, follows_branch=True, tester="coder")
 USER_FILES = MergedFiles(APP.repo, (TIP,))
 LIBRARY_FILES = MergedFiles(LIB.repo, (TIP, HEAD))
 LINT = (UncheckedCommand("lint", "lint"),)
-OFFER = MergeTestOffer("coder", (RepositoryPattern("*", has_tests=True),))
+REGISTRATION = MergeTestRegistration("coder", (RepositoryPattern("*", has_tests=True),))
 
 
 def add_use(desk, user, library, *, follows=True):
@@ -54,8 +54,8 @@ def make_test(outcome="passed", **fields):
     return MergeTest(MergeTestOutcome(outcome), **usual | fields)
 
 
-def list_users(desk, *pulls, offers=(OFFER,), is_named=True):
-    return add_outside_users(pulls or [pin()], desk.state, lambda _: is_named, offers)[0].outside_users
+def list_users(desk, *pulls, registrations=(REGISTRATION,), is_named=True):
+    return add_outside_users(pulls or [pin()], desk.state, lambda _: is_named, registrations)[0].outside_users
 
 
 def change_repository(desk, pull, **fields):
@@ -84,9 +84,9 @@ def test_follower_is_tested_only_with_a_command_and_with_code_that_may_run_there
     untested = (replace(FOLLOWER, tester=""),)
 
     assert list_users(desk) == (FOLLOWER,)
-    assert list_users(desk, pin(test_plan=MergeTestPlan("coder")), offers=()) == (FOLLOWER,)
-    assert list_users(desk, offers=[replace(OFFER, patterns=())]) == untested
-    assert list_users(desk, offers=[replace(OFFER, is_remote=True)]) == untested
+    assert list_users(desk, pin(test_plan=MergeTestPlan("coder")), registrations=()) == (FOLLOWER,)
+    assert list_users(desk, registrations=[replace(REGISTRATION, patterns=())]) == untested
+    assert list_users(desk, registrations=[replace(REGISTRATION, is_remote=True)]) == untested
     assert list_users(desk, pin(test_plan=MergeTestPlan(untested=UntestedReason.UNTRUSTED))) == untested
     change_repository(desk, LIB, visibility=Visibility.PRIVATE)
     assert list_users(desk) == untested
@@ -175,7 +175,7 @@ def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach
     add_use(desk, OTHER, LIB, follows=False)  # A submodule.
     pinned = replace(pinned, reach=ChangeReach(reach))
 
-    (listed,) = add_outside_users([pinned], desk.state, lambda _: True, (OFFER,))
+    (listed,) = add_outside_users([pinned], desk.state, lambda _: True, (REGISTRATION,))
 
     assert {NAMES[user.repo] for user in listed.outside_users} == reached
     assert listed.spares_followers is ("app" not in reached)

@@ -17,7 +17,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
-from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.policy import Agent
 from bot.runner_api.jobs import OfferedProfile, TakeJob
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
@@ -85,7 +85,7 @@ def test_promised_test_holds_the_merge_after_its_runner_has_left_but_not_despite
     [row] = desk.ask(ListMerge(FIRST)).request
     assert (row.stage, "waits for the test" in row.note) == ("waiting", True)
 
-    desk.merge(FIRST, despite_checks=True, offers=(MergeTestOffer(PROFILE, EVERYWHERE),))
+    desk.merge(FIRST, despite_checks=True, offers=(MergeTestRegistration(PROFILE, EVERYWHERE),))
     assert desk.list_merged() == [FIRST]
 
 
@@ -204,7 +204,8 @@ def test_pass_of_an_earlier_request_does_not_count_with_old_failures_or_other_co
     assert desk.find_job() is None
 
     desk.merge(
-        FIRST, offers=(MergeTestOffer(PROFILE, (RepositoryPattern("*", has_tests=True, commands_digest=digest),)),)
+        FIRST,
+        offers=(MergeTestRegistration(PROFILE, (RepositoryPattern("*", has_tests=True, commands_digest=digest),)),),
     )
 
     assert desk.find_job()
@@ -235,7 +236,7 @@ def test_list_and_comment_say_who_tests_or_why_nobody_does():
     assert "no test command" in desk.read_announcement()
     desk.offer(())
     for profile in (PROFILE, "elsewhere", "unknown"):
-        words = desk.read_announcement(offers=(MergeTestOffer(profile, EVERYWHERE),))
+        words = desk.read_announcement(offers=(MergeTestRegistration(profile, EVERYWHERE),))
         assert ("no runner" in words) == (profile != PROFILE)
 
     desk.do(acts.Comment, FIRST, "/ecos merge")

@@ -112,7 +112,7 @@ class BookedPlanReview(PlanReviewJob, frozen=True, kw_only=True):
     dollars: float | None
 
 
-class PlanReviewOffer(Struct, frozen=True):
+class TakePlanReviewResult(Struct, frozen=True):
     job: BookedPlanReview | None = None
     is_coming: bool = False
     """Whether a review may be due once the bot has read the last push."""

@@ -10,7 +10,7 @@ from bot.features.agents.runs.released import arguments as types
 from bot.features.agents.runs.released.kept_pins import add_kept_pins
 from bot.features.agents.runs.service.agent_callers import build_agent_caller, validate_profile_name
 from bot.features.agents.runs.service.handlers import RunService
-from bot.features.agents.runs.service.jobs.takers import build_offer, name_offer, store_offer
+from bot.features.agents.runs.service.jobs.takers import build_registration, name_registration, store_registration
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.pulls.merging.testers import MERGE_TEST_KIND
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -25,7 +25,7 @@ from bot.runner_api.merge_tests import ReportMergeTest
 from bot.runner_api.pins import ReportPins
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 _RUNNER_NAME = "(released)"
 _REVIEWER_NAME = "(released reviewer)"
@@ -56,14 +56,14 @@ class ReleasedJobHandlers:
             "runs.report_reading", types.ReportReading, types.ReportReadingResult, self._record_reading
         )
         self.take_plan_review = leader.wrap(
-            "runs.take_plan_review", types.TakePlanReview, types.PlanReviewOffer, self._take_plan_review
+            "runs.take_plan_review", types.TakePlanReview, types.TakePlanReviewResult, self._take_plan_review
         )
 
-    async def record_merge_test_offer(self, caller: Caller, params: types.OfferMergeTests) -> bool:
+    async def record_merge_test_registration(self, caller: Caller, params: types.OfferMergeTests) -> bool:
         taker = await _describe_taker(caller, params.profile)
-        offer = build_offer(replace(taker, patterns=params.patterns, has_wrapper=params.has_wrapper))
-        name = name_offer(taker.agent, params.runner, is_operators=taker.is_operators)
-        return await store_offer(self._jobs.calls, name, offer)
+        registration = build_registration(replace(taker, patterns=params.patterns, has_wrapper=params.has_wrapper))
+        name = name_registration(taker.agent, params.runner, is_operators=taker.is_operators)
+        return await store_registration(self._jobs.calls, name, registration)
 
     async def list_chores(self, caller: Caller, params: types.ListChores) -> types.Chores:
         self._runs.note_sign_of_life(caller, params.profile)
@@ -87,7 +87,7 @@ class ReleasedJobHandlers:
                         orders[_FIELD_BY_KIND[job.kind]] += (order,)
                         if own_taker:
                             self._board.note_unleased(job)
-        offering_runners = tuple(sorted(MERGE_TEST_OFFERS.of(caller.state))) if is_for_all else ()
+        offering_runners = tuple(sorted(MERGE_TEST_REGISTRATIONS.of(caller.state))) if is_for_all else ()
         return types.Chores(**orders, offering_runners=offering_runners)
 
     def _is_free(self, job: Job) -> bool:
@@ -148,7 +148,7 @@ class ReleasedJobHandlers:
         order = lease.posted.build_order() if may_go_on and lease and lease.posted else None
         return types.ReportReadingResult(order.step if isinstance(order, PlanningOrder) else None)
 
-    async def _take_plan_review(self, caller: Caller, params: types.TakePlanReview) -> types.PlanReviewOffer:
+    async def _take_plan_review(self, caller: Caller, params: types.TakePlanReview) -> types.TakePlanReviewResult:
         limits = convert_limits_to_settings(params.limits)
         agent = await build_agent_caller(caller, params.profile)
         taker = replace(
@@ -162,13 +162,13 @@ class ReleasedJobHandlers:
         self._board.connect(taker)
         lease = self._jobs.find_lease(caller, params.name)
         if lease and lease.job.kind == PLAN_REVIEW_KIND:  # The call is repeated.
-            return _build_review_offer(await self._jobs.describe_lease(caller, lease))
+            return _build_review_result(await self._jobs.describe_lease(caller, lease))
         is_coming = False
         for job in () if params.name in self._board.leases else self._jobs.list_jobs(caller):
             if leased := await self._jobs.lease_job(caller, job, taker, params.name):
-                return _build_review_offer(leased)
+                return _build_review_result(leased)
             is_coming |= job.readiness is Readiness.COMING and not find_job_obstacle(job, taker)
-        return types.PlanReviewOffer(is_coming=is_coming)
+        return types.TakePlanReviewResult(is_coming=is_coming)
 
     async def record_plan_review(self, caller: Caller, params: types.ReportPlanReview) -> bool:
         self._runs.note_sign_of_life(caller, params.profile)
@@ -195,8 +195,8 @@ async def _describe_taker(caller: Caller, profile: str) -> Taker:
     )
 
 
-def _build_review_offer(leased: LeasedJob | None) -> types.PlanReviewOffer:
+def _build_review_result(leased: LeasedJob | None) -> types.TakePlanReviewResult:
     if leased is None:
-        return types.PlanReviewOffer()
+        return types.TakePlanReviewResult()
     fields = {**leased.order.content, "seconds": leased.seconds, "dollars": leased.dollars}
-    return types.PlanReviewOffer(from_plain(types.BookedPlanReview, fields))
+    return types.TakePlanReviewResult(from_plain(types.BookedPlanReview, fields))

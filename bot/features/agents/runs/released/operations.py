@@ -39,7 +39,7 @@ OFFER_MERGE_TESTS = Operation(
     name="runs.offer_merge_tests",
     params=types.OfferMergeTests,
     result=bool,
-    handler=lambda bot: _get_handlers(bot).record_merge_test_offer,
+    handler=lambda bot: _get_handlers(bot).record_merge_test_registration,
     effect=IDEMPOTENT,
     right=RUNNER,
 )
@@ -75,7 +75,7 @@ REPORT_READING = Operation(
 TAKE_PLAN_REVIEW = Operation(
     name="runs.take_plan_review",
     params=types.TakePlanReview,
-    result=types.PlanReviewOffer,
+    result=types.TakePlanReviewResult,
     handler=lambda bot: _get_handlers(bot).take_plan_review,
     effect=IDEMPOTENT,
     right=RUNNER,

@@ -36,7 +36,6 @@ from bot.runner_api import runs
 from bot.runner_api.preflight import (
     BaseTest,
     CommandChange,
-    CommandOffer,
     CommandSearch,
     LaterResults,
     PlannedAgent,
@@ -44,6 +43,7 @@ from bot.runner_api.preflight import (
     PreflightFinding,
     PreflightRequest,
     Problem,
+    ProposedCommands,
     SearchRequest,
 )
 from bot.runner_api.preflight_jobs import MachineOrder
@@ -62,7 +62,7 @@ class CommandEditor(Protocol):
     async def has_script(self, name: str) -> bool:
         """Tell whether the profiles of this machine have the script ``name``."""
 
-    async def offer_tests(self, repositories: Sequence[str]) -> CommandOffer:
+    async def offer_tests(self, repositories: Sequence[str]) -> ProposedCommands:
         """Propose test commands by the files of ``repositories``. Raises Outage and Misconfigured."""
 
     async def accept_tests(self, repositories: Sequence[str], version: str) -> bool:

@@ -4,10 +4,15 @@ from collections.abc import Callable, Iterable, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
-from bot.features.pulls.merging.testers import describe_test_job, is_offer_for_job
+from bot.features.pulls.merging.testers import describe_test_job, is_registered_for_job
 from bot.orchestrator.jobs.job import Job, TestedCommands
-from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS, MergeTestGap, MergeTestOutcome, list_tests_of_user
+from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
+from bot.state.feature_tables.merge_tests import (
+    MERGE_TEST_REGISTRATIONS,
+    MergeTestGap,
+    MergeTestOutcome,
+    list_tests_of_user,
+)
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull, UntestedReason
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
@@ -23,19 +28,19 @@ def add_outside_users(
     pulls: Sequence[PinnedPull],
     state: State,
     is_named: Callable[[RepoId], bool],
-    own_offers: Sequence[MergeTestOffer] = (),
+    own_registrations: Sequence[MergeTestRegistration] = (),
 ) -> tuple[PinnedPull, ...]:
     """Return ``pulls`` with the users that their changes can reach, and that none of them adapts.
 
-    ``is_named`` says whether the list may name a repository. ``own_offers`` are those of the command that asks.
+    ``is_named`` says whether the list may name a repository. ``own_registrations`` are those of the command that asks.
     """
     uses = list_uses(state)
     inside = {pinned.pull.repo for pinned in pulls if not pinned.is_for_side_branch}
-    stored = MERGE_TEST_OFFERS.of(state)
-    offers = (*own_offers, *(stored[runner] for runner in sorted(stored)))
+    stored = MERGE_TEST_REGISTRATIONS.of(state)
+    registrations = (*own_registrations, *(stored[runner] for runner in sorted(stored)))
 
     def describe_follower(repo: RepoId, pinned: PinnedPull) -> OutsideUser:
-        user = OutsideUser(repo, follows_branch=True, tester=_choose_tester(repo, pinned, pulls, offers, state))
+        user = OutsideUser(repo, follows_branch=True, tester=_choose_tester(repo, pinned, pulls, registrations, state))
         # The list promises no test of a hidden user. It cannot name its failure either, which therefore always stops.
         return _add_last_results(user, pinned.head, state) if is_named(repo) else replace(user, gap=_ANY_GAP)
 
@@ -94,7 +99,11 @@ def list_finding_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId],
 
 
 def _choose_tester(
-    user: RepoId, pinned: PinnedPull, pulls: Sequence[PinnedPull], offers: Sequence[MergeTestOffer], state: State
+    user: RepoId,
+    pinned: PinnedPull,
+    pulls: Sequence[PinnedPull],
+    registrations: Sequence[MergeTestRegistration],
+    state: State,
 ) -> str:
     """Return a profile that has a test command for ``user`` and may run the change there, or "" if none has."""
     reaching = list_pulls_reaching(user, pinned, pulls, state)
@@ -103,16 +112,18 @@ def _choose_tester(
             return ""
     name = str(state.repositories[user].snapshot.name)
     own_profile = pinned.test_plan.profile
-    if own_profile and all(offer.profile != own_profile for offer in offers):
+    if own_profile and all(registration.profile != own_profile for registration in registrations):
         # Its runner is away. The merge waits for it, and it then says whether it has a command.
         patterns = (RepositoryPattern("*", has_tests=True),)
-        offers = (*offers, MergeTestOffer(own_profile, patterns, has_wrapper=True))
+        registrations = (*registrations, MergeTestRegistration(own_profile, patterns, has_wrapper=True))
     else:
-        offers = sorted(offers, key=lambda offer: offer.profile != own_profile)
-    for offer in offers:
-        job = describe_user_job(pinned.pull, user, offer.profile, (other.pull for other in reaching), state)
-        if offer.covers(name) and is_offer_for_job(offer, job, state, has_wrapper=bool(offer.has_wrapper)):
-            return offer.profile
+        registrations = sorted(registrations, key=lambda registration: registration.profile != own_profile)
+    for registration in registrations:
+        job = describe_user_job(pinned.pull, user, registration.profile, (other.pull for other in reaching), state)
+        if registration.covers(name) and is_registered_for_job(
+            registration, job, state, has_wrapper=bool(registration.has_wrapper)
+        ):
+            return registration.profile
     return ""
 
 

@@ -71,7 +71,7 @@ from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
-from bot.record.merge_tests import MergeTestOffer, RepositoryPattern
+from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
@@ -120,7 +120,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         releases=arguments.releases,
         waived=waived,
         despite_checks=arguments.despite_checks,
-        offers=arguments.offers,
+        registrations=arguments.offers,
         wait_for_pins=arguments.wait_for_pins,
     )
 
@@ -172,7 +172,7 @@ def describe_merge(
     releases: Sequence[NamedRelease] = (),
     waived: Sequence[IssueId] = (),
     despite_checks: bool = False,
-    offers: Sequence[MergeTestOffer] = (),
+    registrations: Sequence[MergeTestRegistration] = (),
     wait_for_pins: bool = False,
     readable: Collection[RepoId] | None = None,
 ) -> MergeList:
@@ -203,8 +203,8 @@ def describe_merge(
         for halted in (prediction.halted if prediction else ())
         if halted.is_notable
     }
-    pulls = listing.pin_pulls(state, offers, releases=releases, wait_for_pins=wait_for_pins)
-    pulls = add_outside_users(pulls, state, audience.can_name_repo, offers)
+    pulls = listing.pin_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
+    pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
     scope = MergeScope(
         waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
@@ -284,8 +284,8 @@ async def request_merge(
     failing = {str(get_issue_ref(state, row.unreadable)) for row in listing.left_out if row.unreadable}
     if names := ", ".join(shown.item for shown in arguments.pulls if shown.item in failing):
         raise Outage(f"GitHub has begun to fail for {names}. Ask again to merge the others")
-    offers = (*_list_promised_tests(arguments.pulls), *arguments.offers)
-    listed = listing.pin_pulls(state, offers, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
+    registrations = (*_list_promised_tests(arguments.pulls), *arguments.offers)
+    listed = listing.pin_pulls(state, registrations, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
     # A pull request that has come since the list is not merged, so its repository stays outside.
     asked = [pinned for pinned in listed if _identify_pull(pinned, state) in arguments.pulls]
     pulls = add_outside_users(asked, state, audience.can_name_repo, arguments.offers)
@@ -327,12 +327,12 @@ def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
     return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys, spared_keys)
 
 
-def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestOffer]:
+def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestRegistration]:
     """Yield the tests that the list has announced. They hold even if their runner has stopped since."""
     for shown in pulls:
         if shown.tester:
             repository = shown.item.partition("#")[0].casefold()
-            yield MergeTestOffer(shown.tester, (RepositoryPattern(repository, has_tests=True),))
+            yield MergeTestRegistration(shown.tester, (RepositoryPattern(repository, has_tests=True),))
 
 
 async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:

@@ -43,8 +43,10 @@ class JobHarness(PlanHarness):
         return posted
 
     def ask_for_job(self, grant=OPERATOR_GRANT, *, runner="laptop", held=(), stays=True, **profile):
-        offer = OfferedProfile(**{"name": PROFILE, "kinds": ALL_KINDS, "has_wrapper": True} | profile)
-        return self.run(self.request(grant, TakeJob(runner=runner, profiles=(offer,), held=held, stays=stays)))
+        offered_profile = OfferedProfile(**{"name": PROFILE, "kinds": ALL_KINDS, "has_wrapper": True} | profile)
+        return self.run(
+            self.request(grant, TakeJob(runner=runner, profiles=(offered_profile,), held=held, stays=stays))
+        )
 
     def take_job(self, grant=OPERATOR_GRANT, **fields):
         return self.ask_for_job(grant, **fields).job

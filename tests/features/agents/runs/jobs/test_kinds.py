@@ -6,7 +6,7 @@ from bot.basics.vocabulary import PinKind
 from bot.features.agents.runs.service.jobs.pins import PinJobs
 from bot.features.agents.runs.service.jobs.plan_review_material import list_shareable_repos
 from bot.features.agents.runs.service.jobs.plan_reviews import PlanReviewJobs
-from bot.features.agents.runs.service.jobs.takers import build_offer
+from bot.features.agents.runs.service.jobs.takers import build_registration
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern
@@ -55,6 +55,10 @@ def test_no_pin_moves_while_an_agent_repairs_its_pull_request(is_under_repair):
 
 @pytest.mark.parametrize("is_operators", [False, True])
 def test_only_the_operators_offer_can_say_that_code_needs_no_wrapper(is_operators):
-    offer = build_offer(build_taker(is_operators=is_operators, patterns=(RepositoryPattern("*", True),)))
+    registration = build_registration(build_taker(is_operators=is_operators, patterns=(RepositoryPattern("*", True),)))
 
-    assert (offer.has_wrapper, offer.is_remote, offer.takes_all_jobs) == (not is_operators, not is_operators, False)
+    assert (registration.has_wrapper, registration.is_remote, registration.takes_all_jobs) == (
+        not is_operators,
+        not is_operators,
+        False,
+    )

@@ -15,7 +15,7 @@ from bot.features.agents.runs.reviews.rules import is_worth_logging
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
 from bot.features.agents.runs.service.jobs.posted import PostedJobs
 from bot.features.agents.runs.service.jobs.table import JOB_KINDS
-from bot.features.agents.runs.service.jobs.takers import build_taker_caller, describe_takers, renew_offers
+from bot.features.agents.runs.service.jobs.takers import build_taker_caller, describe_takers, renew_registrations
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.service.units import compute_remaining, convert_dollars_to_cost
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -53,7 +53,7 @@ class JobService:
         takers = await describe_takers(caller, request)
         self._note_runner(caller, request, takers)
         if request.stays:
-            await renew_offers(self.calls, caller, request.runner, takers)
+            await renew_registrations(self.calls, caller, request.runner, takers)
         jobs = [job for job in self.list_jobs(caller) if not request.only or job.subject in request.only]
         for job in self.board.sort_by_last_try(jobs, takers):
             for taker in takers:

@@ -1,4 +1,4 @@
-"""Describes the profiles with which a runner asks for jobs, and keeps the stored offers in step with them."""
+"""Describes the profiles with which a runner asks for jobs, and keeps the stored registrations in step with them."""
 
 from collections.abc import Sequence
 from contextlib import suppress
@@ -7,15 +7,15 @@ from dataclasses import replace
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
-from bot.features.agents.runs.merge_test_facts import MergeTestOfferCalled
+from bot.features.agents.runs.merge_test_facts import MergeTestRegistrationCalled
 from bot.features.agents.runs.service.agent_callers import build_agent_caller, validate_profile_name
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Taker, TakerReviewer
-from bot.record.merge_tests import MergeTestOffer
+from bot.record.merge_tests import MergeTestRegistration
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, TakeJob
-from bot.state.feature_tables.merge_tests import MERGE_TEST_OFFERS
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 
 async def describe_takers(caller: Caller, request: TakeJob) -> list[Taker]:
@@ -61,33 +61,35 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
     )
 
 
-def name_offer(agent: str, runner: str, *, is_operators: bool) -> str:
-    # An agent's token must not replace or withdraw the offer of the operator's runner.
+def name_registration(agent: str, runner: str, *, is_operators: bool) -> str:
+    # An agent's token must not replace or withdraw the registration of the operator's runner.
     return f"{agent}/{runner}" + ("" if is_operators else " (remote)")
 
 
-def build_offer(taker: Taker) -> MergeTestOffer | None:
+def build_registration(taker: Taker) -> MergeTestRegistration | None:
     is_remote = not taker.is_operators
     has_wrapper = taker.has_wrapper or is_remote  # Only the operator can say that code needs none.
     if not taker.patterns:
         return None
-    return MergeTestOffer(taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs)
+    return MergeTestRegistration(
+        taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs
+    )
 
 
-async def store_offer(calls: Calls, name: str, offer: MergeTestOffer | None) -> bool:
-    """Store or withdraw the offer ``name``, and return whether that is news."""
-    if MERGE_TEST_OFFERS.of(calls.replica.state).get(name) == offer:
+async def store_registration(calls: Calls, name: str, registration: MergeTestRegistration | None) -> bool:
+    """Store or withdraw the registration ``name``, and return whether that is news."""
+    if MERGE_TEST_REGISTRATIONS.of(calls.replica.state).get(name) == registration:
         return False
-    await calls.submit_and_await_decision(MergeTestOfferCalled(name, offer))
+    await calls.submit_and_await_decision(MergeTestRegistrationCalled(name, registration))
     return True
 
 
-async def renew_offers(calls: Calls, caller: Caller, runner: str, takers: Sequence[Taker]) -> None:
-    """Make ``takers`` the stored offers of ``runner``, from which a request to merge learns who will test it."""
+async def renew_registrations(calls: Calls, caller: Caller, runner: str, takers: Sequence[Taker]) -> None:
+    """Make ``takers`` the stored registrations of ``runner``, from which a request to merge learns who will test it."""
     is_operators = caller.grant == OPERATOR_GRANT
-    stored = MERGE_TEST_OFFERS.of(caller.state).values()
-    agents = {offer.profile for offer in stored} if is_operators else {caller.grant.name}
-    offers: dict[str, MergeTestOffer | None] = dict.fromkeys(sorted(agents))
-    offers |= {taker.agent: build_offer(taker) for taker in takers if MergeTestJobs.name in taker.kinds}
-    for agent, offer in offers.items():
-        await store_offer(calls, name_offer(agent, runner, is_operators=is_operators), offer)
+    stored = MERGE_TEST_REGISTRATIONS.of(caller.state).values()
+    agents = {registration.profile for registration in stored} if is_operators else {caller.grant.name}
+    registrations: dict[str, MergeTestRegistration | None] = dict.fromkeys(sorted(agents))
+    registrations |= {taker.agent: build_registration(taker) for taker in takers if MergeTestJobs.name in taker.kinds}
+    for agent, registration in registrations.items():
+        await store_registration(calls, name_registration(agent, runner, is_operators=is_operators), registration)
