@@ -11,7 +11,7 @@ from bot.record.codec import decode_document
 from bot.record.plain import from_plain
 from bot.record.proof import CommitProof, ReviewFinding
 from bot.record.text import TextLookup
-from bot.state.feature_tables.branch_readings import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_reading
 from bot.state.feature_tables.deliveries import (
     RUNNER_DELIVERIES,
     Delivery,

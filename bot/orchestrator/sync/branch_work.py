@@ -29,7 +29,7 @@ from bot.github.files.comparison import (
 from bot.github.objects import GitHubShape
 from bot.github.pulls import Send
 from bot.github.reader import parse_answer, require_answer
-from bot.state.feature_tables.branch_readings import (
+from bot.state.feature_tables.branch_inspections import (
     BranchReading,
     DeliveredWork,
     UnreportedCommit,

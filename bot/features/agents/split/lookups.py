@@ -30,11 +30,11 @@ from bot.crews.proposal import (
 from bot.crews.split.step_order import Remark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.features.agents.split import paths, verify
-from bot.features.agents.split.code.readings import FileLookupRecords
+from bot.features.agents.split.code.lookup_records import FileLookupRecords
 from bot.features.agents.split.code.tools import CodeTools
 from bot.features.agents.split.dependency_check import advise_on_dependencies
 from bot.features.agents.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, PlanComments, fetch_discussion
-from bot.features.agents.split.earlier_work.reading import MAX_NAMED_CHARS, NamedItemReader
+from bot.features.agents.split.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
 from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.agents.split.open_lines import list_lines_without_work

@@ -18,7 +18,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, is_head_unread
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, is_head_unread
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.removed_work import REMOVED_WORK

@@ -25,7 +25,7 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.state import table
 from bot.state.feature_tables.agents import is_unregistered_bot
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, is_merge_unread
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, is_merge_unread
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members

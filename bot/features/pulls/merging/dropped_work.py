@@ -10,7 +10,7 @@ from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import get_branch_reading, is_head_unread
+from bot.state.feature_tables.branch_inspections import get_branch_reading, is_head_unread
 from bot.state.feature_tables.drops import DROPS, is_drop_pending, list_pending_drops
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MergeCause, MergeNote

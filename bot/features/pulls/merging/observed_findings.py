@@ -16,7 +16,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.orchestrator.sync.branch_work import fetch_branch_work
-from bot.state.feature_tables.branch_readings import is_head_unread
+from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.model import State

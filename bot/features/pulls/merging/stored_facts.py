@@ -18,7 +18,7 @@ from bot.features.pulls.merging.later_words import is_overruled
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, PullState
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import list_dependencies
-from bot.state.feature_tables.branch_readings import is_head_unread
+from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth

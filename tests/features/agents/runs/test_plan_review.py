@@ -15,7 +15,7 @@ from bot.orchestrator.jobs.job import JobView
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner_api import runs
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor

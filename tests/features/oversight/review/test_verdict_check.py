@@ -27,7 +27,7 @@ from bot.record.proof import (
     ReviewFinding,
 )
 from bot.runner_api.runs import PushedWork
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests

@@ -20,7 +20,7 @@ from bot.record.policy import Agent, Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop
 from bot.state.feature_tables.merge_tests import UncheckedCommand

@@ -9,7 +9,7 @@ from bot.features.agents.plan_files.arguments import FileConfirmed, FileNamed, M
 from bot.features.agents.plan_files.master_issue import PlanFile, find_master_issue, is_up_to_date
 from bot.features.agents.plan_files.open_work import require_work
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.agents.plan_files.service.reading import read_plan_file
+from bot.features.agents.plan_files.service.reader import read_plan_file
 from bot.features.agents.plan_files.service.writing import require_open_issue, write_master_issue
 from bot.features.agents.split.planner_choice import has_planner
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR

@@ -16,7 +16,7 @@ from bot.features.agents.plan_files.master_issue import (
 from bot.features.agents.plan_files.open_work import require_work
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.plan_files.rules import PlanFileRead
-from bot.features.agents.plan_files.service.reading import read_plan_file
+from bot.features.agents.plan_files.service.reader import read_plan_file
 from bot.features.agents.plan_files.stored_text import PlanTextSent
 from bot.features.agents.split.passages.file_text import encode_file_text
 from bot.features.agents.split.passages.tables import StoredFile

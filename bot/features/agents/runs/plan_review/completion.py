@@ -10,7 +10,7 @@ from bot.findings.stored import list_judged_commits, read_pull_proofs
 from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, get_branch_reading
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, get_branch_reading
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage, PullHeads

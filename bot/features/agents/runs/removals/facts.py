@@ -8,7 +8,7 @@ from bot.orchestrator.sync.branch_work import BranchWork
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.fold.facts import FactFold
 from bot.state.model import State

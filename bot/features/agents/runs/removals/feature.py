@@ -3,7 +3,7 @@
 from bot.features.agents.runs.removals import facts, reopening, rules
 from bot.features.agents.runs.removals.watcher import BranchWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS
+from bot.state.feature_tables.branch_inspections import BRANCH_READINGS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 
 REMOVALS = Feature(

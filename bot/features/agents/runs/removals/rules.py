@@ -16,7 +16,7 @@ from bot.orchestrator.sync.branch_work import LostWork
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import is_claimed_by_runner
-from bot.state.feature_tables.branch_readings import list_delivered_work
+from bot.state.feature_tables.branch_inspections import list_delivered_work
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork, is_work_removed

@@ -12,7 +12,7 @@ from bot.features.agents.runs.removals.reopening import get_merge_time, is_reope
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.branch_readings import (
+from bot.state.feature_tables.branch_inspections import (
     BRANCH_READINGS,
     BranchReading,
     DeliveredWork,

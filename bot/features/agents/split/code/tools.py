@@ -11,7 +11,7 @@ from bot.crews.brief import Brief
 from bot.crews.proposal import FileQuestion, LookupKind
 from bot.features.agents.split.code import views
 from bot.features.agents.split.code.files import CodeFetcher, RepositoryFiles
-from bot.features.agents.split.code.readings import FileLookupRecord
+from bot.features.agents.split.code.lookup_records import FileLookupRecord
 from bot.features.agents.split.names import list_destination_repos, resolve_repository_field, resolve_repository_name
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import WorkerContext

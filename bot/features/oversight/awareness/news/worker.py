@@ -21,7 +21,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_readings import is_head_unread
+from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.silence import get_silence_end

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.testers import describe_test_job, preview_merge_
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.runner_api.merge_tests import MergeTestJob
-from bot.state.feature_tables.branch_readings import is_head_unread
+from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull

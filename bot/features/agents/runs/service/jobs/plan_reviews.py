@@ -21,7 +21,7 @@ from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.runner_api.plan_reviews import PlanReviewJob
 from bot.state.feature_tables.attempts import AGENT_RUNS, ProfilePause, find_job_booking, get_profile_account
-from bot.state.feature_tables.branch_readings import is_head_unread
+from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.views import get_issue_ref

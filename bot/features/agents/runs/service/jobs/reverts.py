@@ -13,7 +13,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.drops import ReportRevert, RevertJob
-from bot.state.feature_tables.branch_readings import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_reading
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
 from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repairs import list_repair_causes

@@ -18,7 +18,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.verdicts import VerdictJob
-from bot.state.feature_tables.branch_readings import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_reading
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
