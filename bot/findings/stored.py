@@ -11,7 +11,7 @@ from bot.record.codec import decode_document
 from bot.record.plain import from_plain
 from bot.record.proof import CommitProof, ReviewFinding
 from bot.record.text import TextLookup
-from bot.state.feature_tables.branch_inspections import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.deliveries import (
     RUNNER_DELIVERIES,
     Delivery,
@@ -102,7 +102,7 @@ def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bo
     of_runners |= {row.commit for row in get_pull_tests(pull, state).results if row.moved_from}
     return any(
         issue in row.earlier_issues and row.commit not in of_runners
-        for row in get_branch_reading(pull, state).unreported
+        for row in get_branch_inspection(pull, state).unreported
     )
 
 
@@ -112,7 +112,7 @@ def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
     A merge of the base that leaves the diff as it was counts as the commit before it.
     """
     delivered = {commit for commits in list_delivered_commits(pull, state) for commit in commits}
-    parents = dict(get_branch_reading(pull, state).base_merges)
+    parents = dict(get_branch_inspection(pull, state).base_merges)
     heads = [head]
     while parent := parents.pop(heads[-1], ""):
         heads.append(parent)

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from bot.system.clock import monotonic_clock_ms
 
 MIN_SLEEP_MS = 30_000
-"""A gap of this length between two readings is a sleep."""
+"""A gap of this length between two reads is a sleep."""
 
 
 class AwakeClock:

@@ -29,7 +29,7 @@ def list_links(page, text):
     return [*map(unescape, re.findall(f'href="([^"]*)"[^>]*>{text}<', page))]
 
 
-class Reading(RunHarness):
+class DiffHarness(RunHarness):
     """anna reads a plan with the pull request WAZAA#60."""
 
     def __init__(self, files, base=None):
@@ -111,13 +111,13 @@ def test_pull_request_cannot_fold_source_and_folded_files_can_be_opened():
     files = dict.fromkeys(("made.txt", "own.txt", "new.txt"), header + number_lines(101))
     files |= {".gitattributes": "* linguist-generated\n", "gen/a": number_lines(21)}
     files |= {"short_pb2.py": "pay()\n", "a.min.js": "a();" * 60}
-    reading = Reading(files | {"yarn.lock": number_lines(200, "package")}, base)
+    harness = DiffHarness(files | {"yarn.lock": number_lines(200, "package")}, base)
 
-    folded = {path for path, file in reading.read_files().items() if file["folded"]}
+    folded = {path for path, file in harness.read_files().items() if file["folded"]}
     assert folded == {"made.txt", "gen/a", "a.min.js", "yarn.lock"}
-    page = reading.anna.html(reading.path)
+    page = harness.anna.html(harness.path)
     assert (page.count('class="diff">'), "package 199" in page) == (4, False)
-    assert "package 199" in reading.anna.html(list_links(page, "Show this file")[-1])
+    assert "package 199" in harness.anna.html(list_links(page, "Show this file")[-1])
 
 
 @pytest.mark.parametrize(
@@ -139,65 +139,65 @@ def test_words_that_differ_within_a_line_are_marked(old, new, marked):
 
 @pytest.mark.slow
 def test_viewed_mark_survives_a_restart_and_only_a_change_of_its_file_resets_it(tmp_path):
-    reading = Reading({"a.txt": "a\n", "b.txt": "b\n", "logo.png": "\0a"})
-    reading.restart_dashboard(tmp_path)
-    reading.press_all("viewed", reading.anna.html(reading.path))
-    reading.push({"a.txt": "c\n", "logo.png": "\0b"})
-    reading.restart_dashboard(tmp_path)
+    harness = DiffHarness({"a.txt": "a\n", "b.txt": "b\n", "logo.png": "\0a"})
+    harness.restart_dashboard(tmp_path)
+    harness.press_all("viewed", harness.anna.html(harness.path))
+    harness.push({"a.txt": "c\n", "logo.png": "\0b"})
+    harness.restart_dashboard(tmp_path)
 
-    assert [path for path, file in reading.read_files().items() if file["viewed"]] == ["b.txt"]
-    assert "unviewed" not in Visitor(reading, "tom", reading.anna.dashboard).html(reading.path)
-    reading.press_all("unviewed", reading.anna.html(reading.path))
-    assert not reading.read_files()["b.txt"]["viewed"]
+    assert [path for path, file in harness.read_files().items() if file["viewed"]] == ["b.txt"]
+    assert "unviewed" not in Visitor(harness, "tom", harness.anna.dashboard).html(harness.path)
+    harness.press_all("unviewed", harness.anna.html(harness.path))
+    assert not harness.read_files()["b.txt"]["viewed"]
 
 
 @pytest.mark.long
 def test_notes_are_limited_in_number_and_a_damaged_one_is_replaced(tmp_path, monkeypatch):
     monkeypatch.setattr(store, "MAX_NOTES_PER_VIEWER", 1)
-    reading = Reading({"a.txt": "a\n"})
-    reading.restart_dashboard(tmp_path)
-    reading.anna.html("/review/gerivdb/WAZAA/60")
-    reading.anna.html(reading.path)
+    harness = DiffHarness({"a.txt": "a\n"})
+    harness.restart_dashboard(tmp_path)
+    harness.anna.html("/review/gerivdb/WAZAA/60")
+    harness.anna.html(harness.path)
     (note,) = tmp_path.rglob("*.json")
     note.write_bytes(b"\0")
-    reading.press_all("viewed", reading.anna.html(reading.path))
-    assert reading.read_files()["a.txt"]["viewed"]
+    harness.press_all("viewed", harness.anna.html(harness.path))
+    assert harness.read_files()["a.txt"]["viewed"]
 
 
 @pytest.mark.slow
 def test_new_changes_outlast_reloads_and_buttons_until_they_are_read():
-    reading = Reading({"a.txt": "one\n", "b.txt": "b\n"})
-    anna = reading.anna
-    assert "what is new" not in anna.html(reading.path)
-    reading.push({"a.txt": "one\ntwo\n"})
-    reading.press_all("viewed", anna.html(reading.path))
-    assert reading.read_news() == {"a.txt": ["+two"]}
-    reading.push({"b.txt": None})
+    harness = DiffHarness({"a.txt": "one\n", "b.txt": "b\n"})
+    anna = harness.anna
+    assert "what is new" not in anna.html(harness.path)
+    harness.push({"a.txt": "one\ntwo\n"})
+    harness.press_all("viewed", anna.html(harness.path))
+    assert harness.read_news() == {"a.txt": ["+two"]}
+    harness.push({"b.txt": None})
     for _ in range(2):
-        anna.html(*list_links(anna.html(reading.path), "Show only what is new"))
-        assert reading.read_news() == {"a.txt": ["+two"], "b.txt": ["-b"]}
+        anna.html(*list_links(anna.html(harness.path), "Show only what is new"))
+        assert harness.read_news() == {"a.txt": ["+two"], "b.txt": ["-b"]}
 
-    reading.push({"c.txt": "c\n"})
-    page = anna.html(*list_links(anna.html(reading.path), "Show only what is new"))
-    assert reading.read_news() == {"a.txt": ["+two"], "b.txt": ["-b"], "c.txt": ["+c"]}
-    address = anna.json(f"{reading.path}/new")["pull_requests"][0]["diff"]["address"]
+    harness.push({"c.txt": "c\n"})
+    page = anna.html(*list_links(anna.html(harness.path), "Show only what is new"))
+    assert harness.read_news() == {"a.txt": ["+two"], "b.txt": ["-b"], "c.txt": ["+c"]}
+    address = anna.json(f"{harness.path}/new")["pull_requests"][0]["diff"]["address"]
     assert page.count("/diff?pull=gerivdb/WAZAA/60&amp;commit=") == 3
-    reading.push({"d.txt": "d\n"})
-    reading.press_all("read", page)
-    assert reading.read_news() == {"d.txt": ["+d"]}
+    harness.push({"d.txt": "d\n"})
+    harness.press_all("read", page)
+    assert harness.read_news() == {"d.txt": ["+d"]}
     assert "c.txt" in anna.html(address)
 
 
 @pytest.mark.slow
 def test_open_review_hears_of_a_new_head():
-    reading = Reading({"a.txt": "a\n"})
-    first_head = reading.get_branch().head
-    assert f'data-heads="{first_head}"' in reading.anna.html(reading.path)
-    heard, task = open_event_stream(reading.anna, reading.path)
-    reading.wait(2_000)
-    reading.push({"a.txt": "b\n"})
+    harness = DiffHarness({"a.txt": "a\n"})
+    first_head = harness.get_branch().head
+    assert f'data-heads="{first_head}"' in harness.anna.html(harness.path)
+    heard, task = open_event_stream(harness.anna, harness.path)
+    harness.wait(2_000)
+    harness.push({"a.txt": "b\n"})
     task.cancel()
-    assert [*map(bytes.decode, heard)] == [first_head, reading.get_branch().head]
+    assert [*map(bytes.decode, heard)] == [first_head, harness.get_branch().head]
 
 
 @pytest.mark.long
@@ -205,51 +205,51 @@ def test_open_review_hears_of_a_new_head():
 def test_new_changes_leave_out_what_came_from_the_base(how, repaired):
     shared = number_lines(20)
     files = {"shared": f"{shared}own\n", "repaired": "one\n", "dropped": "gone\n", "kept": "k\n"}
-    reading = Reading(files | {"picked": "p\n"}, {"shared": shared})
-    reading.anna.html(reading.path)
+    harness = DiffHarness(files | {"picked": "p\n"}, {"shared": shared})
+    harness.anna.html(harness.path)
     for path, text in {"shared": f"top\n{shared}", "of_base": "b\n", "picked": "p\n"}.items():
-        reading.act(acts.WriteFile("anna", WAZAA, path, text))
-    reading.push({"shared": f"top\n{shared}own\n", "repaired": "one\ntwo\n", "dropped": None}, how)
+        harness.act(acts.WriteFile("anna", WAZAA, path, text))
+    harness.push({"shared": f"top\n{shared}own\n", "repaired": "one\ntwo\n", "dropped": None}, how)
 
-    assert reading.read_news() == {"repaired": repaired, "dropped": ["-gone"]}
-    assert ("earlier changes too" in reading.anna.html(f"{reading.path}/new")) == (how == "force")
+    assert harness.read_news() == {"repaired": repaired, "dropped": ["-gone"]}
+    assert ("earlier changes too" in harness.anna.html(f"{harness.path}/new")) == (how == "force")
 
 
 @pytest.mark.long
 def test_all_is_new_in_a_new_pull_request_and_after_github_lost_the_seen_head():
-    reading = Reading({"a": "a\n"})
-    reading.anna.html(reading.path)
-    lost = Rule(ErrorStatus(404), "GET", f".*{reading.get_branch().head}", times=99)
-    reading.push({"b": "b\n"}, "force")
-    reading.open_pull(reading.part(), {"c": "c\n"}, 70)
-    reading.world.faults = FaultPlan((lost,))
-    reading.wait(600_000)
-    reading.act(acts.WriteFile("anna", WAZAA, "of_base", "x\n"))
-    reading.push({}, "force")
-    assert set(reading.read_news()) == {"a", "b", "c"}
+    harness = DiffHarness({"a": "a\n"})
+    harness.anna.html(harness.path)
+    lost = Rule(ErrorStatus(404), "GET", f".*{harness.get_branch().head}", times=99)
+    harness.push({"b": "b\n"}, "force")
+    harness.open_pull(harness.part(), {"c": "c\n"}, 70)
+    harness.world.faults = FaultPlan((lost,))
+    harness.wait(600_000)
+    harness.act(acts.WriteFile("anna", WAZAA, "of_base", "x\n"))
+    harness.push({}, "force")
+    assert set(harness.read_news()) == {"a", "b", "c"}
 
-    reading.act_and_settle(acts.CloseIssue, "anna", "WAZAA#60")
-    assert "No longer in this review" in reading.anna.html(f"{reading.path}/new")
+    harness.act_and_settle(acts.CloseIssue, "anna", "WAZAA#60")
+    assert "No longer in this review" in harness.anna.html(f"{harness.path}/new")
 
 
 def test_diff_pages_need_the_right_to_the_code_and_a_commit_of_the_pull_request():
-    reading = Reading({"a.txt": "a\n"})
-    reading.open_pull(reading.part(), {"b.txt": "b\n"}, 70)
-    reading.open_pull(reading.part(repo="Vault"), {"secret.txt": "the recipe\n"}, 900)
+    harness = DiffHarness({"a.txt": "a\n"})
+    harness.open_pull(harness.part(), {"b.txt": "b\n"}, 70)
+    harness.open_pull(harness.part(repo="Vault"), {"secret.txt": "the recipe\n"}, 900)
     for parameter in ("commit", "head"):
-        address = f"{reading.path}/diff?pull=gerivdb/WAZAA/60&{parameter}="
-        assert "a.txt" in reading.anna.html(address + reading.get_branch().head)
-        for foreign in (reading.get_branch(70).head, "main"):
-            assert reading.anna.get(address + foreign).status_code == 404
-    assert reading.anna.get(address.replace("head=", "since=main")).status_code == 404
+        address = f"{harness.path}/diff?pull=gerivdb/WAZAA/60&{parameter}="
+        assert "a.txt" in harness.anna.html(address + harness.get_branch().head)
+        for foreign in (harness.get_branch(70).head, "main"):
+            assert harness.anna.get(address + foreign).status_code == 404
+    assert harness.anna.get(address.replace("head=", "since=main")).status_code == 404
 
     settings = replace(SETTINGS, open=AnonymousAccess.EVERYTHING)
-    anybody = Visitor(reading, None, Dashboard(settings, build_dashboard_parts(reading), b"key"))
-    private = f"{reading.path}/diff?pull=gerivdb/Vault/900"
-    assert "the recipe" in reading.anna.html(private)
-    for visitor, status in ((anybody, 403), (Visitor(reading, "rita"), 404)):
+    anybody = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
+    private = f"{harness.path}/diff?pull=gerivdb/Vault/900"
+    assert "the recipe" in harness.anna.html(private)
+    for visitor, status in ((anybody, 403), (Visitor(harness, "rita"), 404)):
         assert visitor.get(private).status_code == status
-        assert "secret.txt" not in visitor.html(f"{reading.path}/new")
+        assert "secret.txt" not in visitor.html(f"{harness.path}/new")
 
 
 @pytest.mark.long
@@ -270,5 +270,5 @@ def test_large_review_links_to_diffs_that_a_later_push_does_not_change(limit, mo
 @pytest.mark.long
 def test_longest_patches_of_a_huge_comparison_are_cut(monkeypatch):
     monkeypatch.setattr(changes, "MAX_PATCH_BYTES", 500)
-    files = Reading({"a.txt": number_lines(100), "b.txt": "b\n"}).read_files()
+    files = DiffHarness({"a.txt": number_lines(100), "b.txt": "b\n"}).read_files()
     assert [file["omitted"] for file in files.values()] == ["cut", None]

@@ -7,7 +7,7 @@ from bot.findings.marks import enclose_verdict, find_unedited_verdict
 from bot.findings.stored import has_untested_commits, list_issue_findings
 from bot.record.codec import encode_document
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading, UnreportedCommit
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection, UnreportedCommit
 from bot.state.feature_tables.deliveries import (
     RUNNER_DELIVERIES,
     Delivery,
@@ -41,7 +41,7 @@ def record_result(commit, **fields):
 
 
 def find_commit(commit, after=ISSUE):
-    return BRANCH_READINGS, PULL, BranchReading(unreported=(UnreportedCommit(commit, (after,)),))
+    return BRANCH_INSPECTIONS, PULL, BranchInspection(unreported=(UnreportedCommit(commit, (after,)),))
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner_api import runs
-from bot.state.feature_tables.branch_inspections import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.removed_work import list_removed_issues
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import RunnerMachine, open_machine
@@ -55,7 +55,7 @@ class Morning:
     async def list_removed(self):
         bot = self.lab.stage.run.bot
         await self.lab.stage.rest()
-        await self.lab.until(lambda: get_branch_reading(self.pull.at, bot.state).head == self.pull.branch.head)
+        await self.lab.until(lambda: get_branch_inspection(self.pull.at, bot.state).head == self.pull.branch.head)
         return [issue.number for issue in list_removed_issues(self.pull.at, bot.state)]
 
 

@@ -113,10 +113,10 @@ def test_sentence_that_merely_cites_an_issue_is_parsed_as_plain_mention(text: st
     ],
 )
 def test_list_under_blocked_by_heading_yields_blockers_despite_intro_sentence(label: str, sentence: str) -> None:
-    reading = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
+    parsed = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
 
-    assert [claim.mention.number for claim in reading.claims if claim.is_dependency] == [1, 2]
-    assert reading.outline is None or all(entry.counts.name == "NOWHERE" for entry in reading.outline.entries)
+    assert [claim.mention.number for claim in parsed.claims if claim.is_dependency] == [1, 2]
+    assert parsed.outline is None or all(entry.counts.name == "NOWHERE" for entry in parsed.outline.entries)
 
 
 @pytest.mark.parametrize(

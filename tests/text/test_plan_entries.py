@@ -153,9 +153,9 @@ def test_relation_stated_inside_plan_entry_is_not_a_link_of_the_plan_issue(sourc
 )
 def test_checkboxes_under_acceptance_criteria_heading_are_criteria_not_tasks(heading):
     source = f"{heading}\n- [x] #1 It is fast\n- [ ] #2 It fits\n## Input validation\n- [ ] #7"
-    reading = parse_content(source, build_grammar_settings(), plan=True)
-    assert [criterion.ticked for criterion in reading.outline.criteria] == [True, False]
-    assert [claim.mention.number for claim in reading.claims] == [7]
+    parsed = parse_content(source, build_grammar_settings(), plan=True)
+    assert [criterion.ticked for criterion in parsed.outline.criteria] == [True, False]
+    assert [claim.mention.number for claim in parsed.claims] == [7]
     assert work(source) == "7"
 
 

@@ -67,10 +67,10 @@ def test_done_steps_total_steps_and_criteria_are_counted_in_each_plan_format(sou
 
 def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
     source = "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
-    reading = parse_content(source, build_grammar_settings(), plan=True)
+    parsed = parse_content(source, build_grammar_settings(), plan=True)
 
-    assert reading.claims == ()
-    assert [(order.earlier, order.later) for order in reading.outline.order] == [((0,), (1,))]
+    assert parsed.claims == ()
+    assert [(order.earlier, order.later) for order in parsed.outline.order] == [((0,), (1,))]
 
 
 @pytest.mark.parametrize(

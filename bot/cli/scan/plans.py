@@ -180,14 +180,14 @@ class PlanReader:
         mentions: list[ItemMention] = []
         for text in texts:
             with suppress(Exception):  # A text that cannot be parsed is parked by the decision about it.
-                reading = parse_content(text, grammar, plan=as_plan)
+                parsed = parse_content(text, grammar, plan=as_plan)
                 mentions += (
                     claim.mention
-                    for claim in reading.claims
+                    for claim in parsed.claims
                     if with_mentions or claim.keyword or claim.relation != Relation.RELATES
                 )
-                if reading.outline:
-                    for entry in reading.outline.entries:
+                if parsed.outline:
+                    for entry in parsed.outline.entries:
                         mentions += (*entry.stands, *entry.requires)
         refs = (name_lookup.resolve_mention(mention, repository, scanner.state) for mention in mentions)
         return [*dict.fromkeys(filter(None, refs))]

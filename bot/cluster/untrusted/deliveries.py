@@ -48,14 +48,14 @@ class DeliveryCache:
     ) -> None:
         self._github, self._on_listed, self._listing_delay_seconds = (github, on_listed, listing_delay_seconds)
         self._recent_refreshes: deque[tuple[float, AttemptId]] = deque()
-        """For each recent reading of the list, the time at which it ended and its newest attempt."""
+        """For each recent read of the list, the time at which it ended and its newest attempt."""
         self._seen_up_to: AttemptId | None = None
         """All attempts up to this one have been seen."""
         self._attempts = BoundedCache[DeliveryId, DeliveryAttempt](MAX_CACHED_DELIVERIES)
         self._payloads = BoundedCache[DeliveryId, asyncio.Task[bytes | Outage]](MAX_CACHED_PAYLOADS)
         self._refresh_requested = asyncio.Event()
         self.last_error: str | None = None
-        """The reason why the last reading of the list failed, or None if it succeeded."""
+        """The reason why the last read of the list failed, or None if it succeeded."""
 
     async def find(self, delivery: DeliveryId) -> tuple[str, bytes] | None:
         """Return the event name and payload of ``delivery``, or None if GitHub does not list it yet.

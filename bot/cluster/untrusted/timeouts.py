@@ -12,7 +12,7 @@ class PbftTimeouts:
     listed: float = 30.0
     """The time for GitHub to list a delivery. After that, the webhook counts as forged."""
     poll: float = 1.0
-    """The time between two readings of GitHub's list of deliveries, while a check waits for it."""
+    """The time between two reads of GitHub's list of deliveries, while a check waits for it."""
     check: float = 50.0
     """The time for the whole check of a request."""
     sweep: float = 15.0

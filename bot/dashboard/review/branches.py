@@ -14,7 +14,7 @@ from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Request, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
-from bot.dashboard.review.progress import ReadingProgress
+from bot.dashboard.review.progress import ViewerProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
 from bot.features.pulls.merging.arguments import CheckSummary
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
@@ -153,7 +153,7 @@ def _is_shown_by_commit(row: PullRow) -> bool:
 
 
 def _compare_with_last_look(
-    pulls: Sequence[tuple[PullRow, IssueId]], progress: ReadingProgress, *, is_look: bool
+    pulls: Sequence[tuple[PullRow, IssueId]], progress: ViewerProgress, *, is_look: bool
 ) -> None:
     if is_look:
         with suppress(Outage):  # A full disk must not keep anybody from reading.

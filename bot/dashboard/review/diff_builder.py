@@ -12,7 +12,7 @@ from bot.dashboard.review.changes import BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_data import Diff, DiffScope, FileDiff, FoldReason
 from bot.dashboard.review.diffs import MAX_LINES_PER_FILE, count_patch_lines, describe_file
 from bot.dashboard.review.folding import choose_fold_reason
-from bot.dashboard.review.progress import ReadingProgress
+from bot.dashboard.review.progress import ViewerProgress
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.github.files.comparison import ChangedFile
@@ -31,7 +31,7 @@ class DiffBuilder:
 
     def __init__(self, viewer: Viewer, request: Request, plan: IssueId) -> None:
         self.fetcher = request.parts.get_shared(DiffFetcher)
-        self.progress = ReadingProgress(request.parts, viewer, plan)
+        self.progress = ViewerProgress(request.parts, viewer, plan)
         self.lines_left = MAX_LINES_PER_TWIN if request.twin else MAX_LINES_PER_PAGE
         self._is_twin = request.twin
         self._viewer = viewer

@@ -34,7 +34,7 @@ class _Progress:
 _PROGRESS = NoteKind("progress", _Progress)
 
 
-class ReadingProgress:
+class ViewerProgress:
     """One viewer's progress through one review. Nothing is kept for a visitor who is not signed in."""
 
     def __init__(self, parts: BotParts, viewer: Viewer, plan: IssueId) -> None:
@@ -81,7 +81,7 @@ async def handle_viewed(viewer: Viewer, request: Request) -> None:
         await save_typed_remarks(viewer, request)
     form = request.form
     plan, mark = _parse_item_and_hash(form.get("viewed") or form.get("unviewed", ""), viewer)
-    ReadingProgress(request.parts, viewer, plan).set_mark(mark, viewed="viewed" in form)
+    ViewerProgress(request.parts, viewer, plan).set_mark(mark, viewed="viewed" in form)
 
 
 async def handle_read(viewer: Viewer, request: Request) -> str:
@@ -89,7 +89,7 @@ async def handle_read(viewer: Viewer, request: Request) -> str:
     if "review" in request.form:
         await save_typed_remarks(viewer, request)
     plan_path, *pulls = request.form.get("read", "").split(" ", MAX_HEADS)
-    progress = ReadingProgress(request.parts, viewer, find_item_by_path(viewer, plan_path))
+    progress = ViewerProgress(request.parts, viewer, find_item_by_path(viewer, plan_path))
     heads = dict(_parse_item_and_hash(pull, viewer) for pull in pulls)
     progress.mark_as_read(heads)
     return f"/review/{plan_path}"

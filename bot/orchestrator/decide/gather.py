@@ -116,7 +116,7 @@ async def gather_inputs(
         rights = dependencies.rights.get(repository.id) if repository and is_imported(inbound) else None
         await _run_lookups(asking, lookups, installation, rights or PermissionCache())
     gathered_details = await _recheck_contradictions(asking, inbound, state)
-    has_doctor_command = any(_has_doctor_command(read_text.reading) for read_text in read_texts)
+    has_doctor_command = any(_has_doctor_command(read_text.parsed) for read_text in read_texts)
     if has_doctor_command and (lacks := await _fetch_missing_grants(asking, installation)) is not None:
         gathered_details.append(lacks if dependencies.webhooks else MissingAppPermissions(lacks.permissions))
     commands = tuple(lookups.commands)
@@ -213,9 +213,9 @@ async def _fetch_relation(asking: GatherSources, call: Call, target: IssueRef) -
     return RelationPresenceSeen(await has_native_relation(send, call, target))
 
 
-def _has_doctor_command(reading: ParsedText) -> bool:
+def _has_doctor_command(parsed: ParsedText) -> bool:
     """Return whether a text contains ``/ecos doctor``."""
-    return any(isinstance(placed.command, Doctor) for placed in reading.placed)
+    return any(isinstance(placed.command, Doctor) for placed in parsed.placed)
 
 
 async def _fetch_missing_grants(

@@ -140,8 +140,8 @@ class GitHubLookups:
     def add_text_lookups(self, read_text: TextUpdate) -> None:
         """Note what must be looked up for a new text: its author's permission, and the items that it names."""
         incoming = read_text.incoming
-        reading = read_text.reading
-        needs_permission = reading.claims or reading.placed or reading.unread or reading.has_order
+        parsed = read_text.parsed
+        needs_permission = parsed.claims or parsed.placed or parsed.unread or parsed.has_order
         if needs_permission and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
             written_in = self._written_in.id if self._written_in else incoming.origin.item.repo
@@ -149,11 +149,11 @@ class GitHubLookups:
                 # The issue was transferred from there.
                 self._actors_in_other_repositories[incoming.by, written_in] = None
         written_at = incoming.at if self._is_imported else FOREVER
-        self._add_mentions([claim.mention for claim in reading.claims], self._written_in, written_at)
+        self._add_mentions([claim.mention for claim in parsed.claims], self._written_in, written_at)
         item = self._event_item or self._state.items.get(incoming.origin.item)
-        if reading.claims and item is not None and item.state is ItemState.OPEN:
-            self._add_dependencies(reading.dependency_mentions, self._written_in, incoming.by)
-        for placed in reading.placed:
+        if parsed.claims and item is not None and item.state is ItemState.OPEN:
+            self._add_dependencies(parsed.dependency_mentions, self._written_in, incoming.by)
+        for placed in parsed.placed:
             self._add_command_lookups(placed.command, incoming.origin.item, incoming.by)
 
     def add_pull_lookups(self, clues: PullClues) -> None:

@@ -69,7 +69,7 @@ async def _look_up_text(
     incoming = read_text.incoming
     state = request.state
     repository, installation = get_repository_and_installation(request.inbound, state)
-    if not read_text.reading.placed or repository is None or installation is None:
+    if not read_text.parsed.placed or repository is None or installation is None:
         return None
     is_before_start = incoming.written_at < request.began and not incoming.edited
     if request.now - incoming.written_at < LATE_COMMAND_AGE and not is_before_start:
@@ -143,7 +143,7 @@ async def look_up_earlier_answer(
 
 
 def _list_subjects(read_text: TextUpdate) -> list[CommandSubject]:
-    commands = (placed.command for placed in read_text.reading.placed)
+    commands = (placed.command for placed in read_text.parsed.placed)
     return [get_command_subject(command) for command in commands if isinstance(command, Command)]
 
 

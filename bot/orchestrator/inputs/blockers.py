@@ -20,8 +20,8 @@ def list_stated_blockers(
     """List the blockers that a text written in ``where`` states, each with its piece of ``evidence``, if any."""
     text = update.incoming.text
     item = update.incoming.origin.item
-    claims = [claim for claim in update.reading.claims if claim.is_dependency]
-    if text is None or not (claims or update.reading.unknown_blockers):
+    claims = [claim for claim in update.parsed.claims if claim.is_dependency]
+    if text is None or not (claims or update.parsed.unknown_blockers):
         return ()
     evidence_ends = {piece.words.end for piece in evidence}
     # Two names for one item share their evidence.
@@ -29,7 +29,7 @@ def list_stated_blockers(
         linked_item: piece.words.end for piece in evidence for linked_item in (piece.link.source, piece.link.target)
     }
     blockers = []
-    for unknown in update.reading.unknown_blockers:
+    for unknown in update.parsed.unknown_blockers:
         # A text that is read again keeps the evidence of a name that is hidden by now.
         kept_end = unknown.end if unknown.end in evidence_ends else 0
         blockers.append(StatedBlocker(Span(text, unknown.start, unknown.end), unknown.either, kept_end))

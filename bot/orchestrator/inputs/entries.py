@@ -21,7 +21,7 @@ def record_plan_entries(update: TextUpdate, where: RepositorySnapshot, situation
     plan = state.items.get(update.incoming.origin.item)
     if plan is None:
         return
-    outline = update.reading.outline or PlanOutline()
+    outline = update.parsed.outline or PlanOutline()
     fact = resolve_outline(outline, replace(plan, body=update.incoming.text), where, state, situation.own_user)
     if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(state).get(plan.id):
         yield fact

@@ -103,7 +103,7 @@ class ParsedTexts:
 
     contents: Mapping[TextId, str]
     """The content of each requested text. Erased texts are missing."""
-    readings: Mapping[TextId, ParsedText]
+    results: Mapping[TextId, ParsedText]
     """The result for each text that was parsed. Erased texts have none."""
     look: TextRequest | None = None
     """The request that these texts answer."""
@@ -114,7 +114,7 @@ class TextUpdate:
     """The new parts of one incoming text: its links if its words changed, and the commands that its writer added."""
 
     incoming: IncomingText
-    reading: ParsedText
+    parsed: ParsedText
     stands: bool = True
     """Whether the text's links count. This is false if a newer version is known: then only its commands count."""
     commands: tuple[ParsedLine, ...] = ()
@@ -277,50 +277,50 @@ def find_text_update(
 
     ``observed`` is None while it is still being gathered.
     """
-    reading = parsed_texts.readings.get(incoming.text, EMPTY_PARSED_TEXT) if incoming.text else EMPTY_PARSED_TEXT
-    if incoming.unrecorded and reading == EMPTY_PARSED_TEXT:
+    parsed = parsed_texts.results.get(incoming.text, EMPTY_PARSED_TEXT) if incoming.text else EMPTY_PARSED_TEXT
+    if incoming.unrecorded and parsed == EMPTY_PARSED_TEXT:
         return None
     contents = parsed_texts.contents
-    placed = _find_added_commands(incoming, reading, parsed_texts)
-    commands = reading.placed
+    placed = _find_added_commands(incoming, parsed, parsed_texts)
+    commands = parsed.placed
     is_current = is_text_new(incoming, contents) and (
         observed is None or _has_same_words(incoming, contents) or not _is_overtaken(incoming, observed)
     )
     if not is_current and not placed:
         return None
-    claims = reading.claims if is_current else ()
-    if (claims, placed) != (reading.claims, reading.placed):
-        reading = replace(reading, claims=claims, placed=placed)
-    return TextUpdate(incoming, reading, is_current, commands, _has_same_words(incoming, contents))
+    claims = parsed.claims if is_current else ()
+    if (claims, placed) != (parsed.claims, parsed.placed):
+        parsed = replace(parsed, claims=claims, placed=placed)
+    return TextUpdate(incoming, parsed, is_current, commands, _has_same_words(incoming, contents))
 
 
 def _find_added_commands(
-    incoming: IncomingText, reading: ParsedText, parsed_texts: ParsedTexts
+    incoming: IncomingText, parsed: ParsedText, parsed_texts: ParsedTexts
 ) -> tuple[ParsedLine, ...]:
     """Return the commands that the writer added. An edit adds none if the text before it is unknown.
 
     An old line that only becomes a command because the text around it changed is reported as a mistake, since
     its writer expects an answer.
     """
-    if not incoming.commands or not reading.placed:
+    if not incoming.commands or not parsed.placed:
         return ()
     if incoming.listed:  # Nobody knows who wrote which line, or when.
         mistake = CommandMistake(MistakeKind.EDITED_UNREAD, 0, 0)
-        return tuple(replace(placed, command=mistake) for placed in reading.placed)
+        return tuple(replace(placed, command=mistake) for placed in parsed.placed)
     if not incoming.edited:
-        return reading.placed
+        return parsed.placed
     new_content = parsed_texts.contents.get(incoming.text) if incoming.text is not None else None
     old_content = parsed_texts.contents.get(incoming.replaced) if incoming.replaced is not None else None
     if new_content is None or old_content is None or incoming.replaced is None:
         return ()
-    added_commands = find_added_commands(reading.placed, new_content, old_content)
-    old_commands = parsed_texts.readings[incoming.replaced].placed
+    added_commands = find_added_commands(parsed.placed, new_content, old_content)
+    old_commands = parsed_texts.results[incoming.replaced].placed
     old_keys = {placed.key for placed in old_commands}
     if not incoming.has_other_author:
-        added_commands += find_reworded_remarks(reading.placed, old_commands)
+        added_commands += find_reworded_remarks(parsed.placed, old_commands)
     commands = tuple(
         placed if placed in added_commands else replace(placed, command=_build_not_added_mistake(placed))
-        for placed in reading.placed
+        for placed in parsed.placed
         if placed in added_commands or placed.key not in old_keys
     )
     # An editor answers for a command's own line, and not for the lines around it.

@@ -17,7 +17,7 @@ def list_truncation_notices(
     update: TextUpdate, where: RepositorySnapshot, situation: Situation
 ) -> tuple[MistakeNoted, ...]:
     """Return the notices that tell the writer of a text in ``where`` which parts of it were ignored."""
-    length_notices = () if update.reading.whole else (MistakeNoted(MistakeKind.READ_IN_PART),)
+    length_notices = () if update.parsed.whole else (MistakeNoted(MistakeKind.READ_IN_PART),)
     if has_skipped_items(update, where, situation):
         return (*length_notices, MistakeNoted(MistakeKind.TOO_MANY_ITEMS))
     return length_notices
@@ -25,7 +25,7 @@ def list_truncation_notices(
 
 def has_skipped_items(update: TextUpdate, where: RepositorySnapshot, situation: Situation) -> bool:
     """Return whether the text names items that were not looked up, whether or not they exist."""
-    claims = update.reading.claims
+    claims = update.parsed.claims
     state = situation.known
     if len(claims) <= MIN_ITEMS_LOOKED_UP:
         return False

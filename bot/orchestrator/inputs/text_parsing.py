@@ -37,16 +37,14 @@ def fetch_texts(request: TextRequest, get_content: Callable[[TextId], str | None
 
 def parse_texts(request: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
     """Parse those texts of ``request`` that need it, given their ``contents``."""
-    readings = {}
+    results = {}
     for text in list_texts_to_parse(request, contents):
         is_by_bot = text in request.mute
         pull = text in request.pulls
         content = blank_out_details(contents[text]) if is_by_bot and pull else contents[text]
-        reading = parse_content(
-            content, request.grammar, plan=text in request.plans, description=text in request.bodies
-        )
-        readings[text] = _restrict_bot_reading(reading, pull=pull) if is_by_bot else reading
-    return ParsedTexts(contents, readings, request)
+        parsed = parse_content(content, request.grammar, plan=text in request.plans, description=text in request.bodies)
+        results[text] = _restrict_bot_text(parsed, pull=pull) if is_by_bot else parsed
+    return ParsedTexts(contents, results, request)
 
 
 def blank_out_details(description: str) -> str:
@@ -57,12 +55,12 @@ def blank_out_details(description: str) -> str:
     return _DETAILS_BLOCK.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
 
 
-def _restrict_bot_reading(reading: ParsedText, *, pull: bool) -> ParsedText:
+def _restrict_bot_text(parsed: ParsedText, *, pull: bool) -> ParsedText:
     """Reduce ``reading`` to what a bot may state: the outline and, in a pull request, dependencies and closed
     issues.
     """
-    claims = (claim for claim in reading.claims if pull and (claim.is_dependency or claim.closes_mentioned_item))
-    return ParsedText(tuple(claims), outline=reading.outline)
+    claims = (claim for claim in parsed.claims if pull and (claim.is_dependency or claim.closes_mentioned_item))
+    return ParsedText(tuple(claims), outline=parsed.outline)
 
 
 def list_texts_to_parse(request: TextRequest, contents: Mapping[TextId, str]) -> list[TextId]:

@@ -50,7 +50,7 @@ def handle_commands(inbound: Inbound, situation: Situation) -> Decision:
     source = get_inbound_source(inbound)
     decision = EMPTY_DECISION
     for update in situation.heard:
-        if update.reading.placed and source is not None and source.repository is not None:
+        if update.parsed.placed and source is not None and source.repository is not None:
             where = situation.known.repositories[source.repository.id].snapshot
             decision += _handle_text_commands(update, where, situation)
         elif update.incoming.edited and not update.incoming.is_by_mute_bot:
@@ -73,7 +73,7 @@ def _handle_text_commands(update: TextUpdate, repository: RepositorySnapshot, si
     """Carry out the commands of one text, and answer with the reaction 👀, one reply, and the reaction 🚀 or 😕."""
     origin = update.incoming.origin
     text = update.incoming.text
-    commands = update.reading.placed
+    commands = update.parsed.placed
     is_first_version = update.is_known and not update.incoming.edited
     if not (update.stands or is_first_version):
         # A mistake in a text that was edited since needs no answer.

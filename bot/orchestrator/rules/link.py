@@ -74,11 +74,11 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
         if not update.stands:
             continue
         origin = update.incoming.origin
-        reading = update.reading
-        resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if reading.claims else []
+        parsed = update.parsed
+        resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if parsed.claims else []
         evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
         missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
-        waits = reading.unread or bool(reading.dependency_mentions) or reading.has_order
+        waits = parsed.unread or bool(parsed.dependency_mentions) or parsed.has_order
         if isinstance(inbound, TextRereadDue) and inbound.for_entries:
             evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
         is_partly_read = bool(list_truncation_notices(update, where, situation))
@@ -136,7 +136,7 @@ def _drop_misattributed_links(
 
     A link that ecos copied to GitHub stays, since only an edit may remove it there.
     """
-    outline = update.reading.outline
+    outline = update.parsed.outline
     ends = {span.end for span in (*outline.aside, *outline.numbers)} if outline else ()
     misattributed_relations = (Relation.DEPENDS_ON, Relation.CLOSES)
     return tuple(
@@ -187,7 +187,7 @@ def _merge_reread_evidence(
 
     Names that were read before keep their item, whichever item they refer to today. In an issue they keep
     their relation too, since another relation could be copied to GitHub. In a pull request they do not, since
-    its check must follow today's reading.
+    its check must follow today's parser.
     """
     item_by_end = {evidence.words.end: get_other_end(evidence.link, origin.item) for evidence in old_evidence}
     same_item_evidence = [
@@ -219,7 +219,7 @@ def _list_link_statements(update: TextUpdate, inbound: Inbound, state: State) ->
     Closing keywords count only where GitHub reads them, which is in the description of a pull request.
     """
     item = get_inbound_item(inbound)
-    claims = update.reading.claims
+    claims = update.parsed.claims
     item = item or state.items.get(update.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
@@ -233,7 +233,7 @@ def _resolve_link_statements(
 
     Items outside the ecosystem count only as dependencies.
     """
-    dependencies = update.reading.dependency_mentions
+    dependencies = update.parsed.dependency_mentions
     for claim in _list_link_statements(update, inbound, state):
         resolved = name_lookup.look_up_mention(claim.mention, where, state)
         if resolved is None or resolved[1] == update.incoming.origin.item:

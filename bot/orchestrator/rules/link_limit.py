@@ -27,7 +27,7 @@ def warn_of_too_many_items(inbound: Inbound, situation: Situation) -> Decision:
         item = update.incoming.origin.item
         writer = update.incoming.by.id
         if (
-            not update.reading.placed
+            not update.parsed.placed
             and has_skipped_items(update, source.repository, situation)
             and situation.get_permission(writer, source.repository.id).is_at_least(Permission.TRIAGE)
             and not _has_partly_read_text(item, situation)

@@ -5,6 +5,7 @@ work only if nothing of it is left. One that is reverted or gone has kept it if 
 """
 
 from collections.abc import Iterable, Sequence
+from types import MappingProxyType
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
@@ -30,10 +31,10 @@ from bot.github.objects import GitHubShape
 from bot.github.pulls import Send
 from bot.github.reader import parse_answer, require_answer
 from bot.state.feature_tables.branch_inspections import (
-    BranchReading,
+    BranchInspection,
     DeliveredWork,
     UnreportedCommit,
-    get_branch_reading,
+    get_branch_inspection,
     list_delivered_work,
 )
 from bot.state.feature_tables.branches import BRANCHES
@@ -65,7 +66,9 @@ class BranchWork:
     neither ``kept`` nor ``lost``.
     """
 
-    reading: BranchReading
+    STORED_NAMES = MappingProxyType({"inspection": "reading"})
+
+    inspection: BranchInspection
     delivered: tuple[DeliveredWork, ...]
     kept: tuple[IssueId, ...] = ()
     lost: tuple[LostWork, ...] = ()
@@ -89,32 +92,32 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     name = repository.snapshot.name
     call = build_pull_commit_range_call(repository.installation, name, pull.number)
     shown = parse_answer(await send(call), _Pull, "a pull request")
-    earlier = get_branch_reading(pull, state)
-    reading = replace(earlier, head=shown.head.sha, is_final=shown.merged_at is not None)
+    earlier = get_branch_inspection(pull, state)
+    inspection = replace(earlier, head=shown.head.sha, is_final=shown.merged_at is not None)
     delivered = list_delivered_work(pull, state)
     history = _History(send, repository.installation, name, shown.base.sha)
-    is_read = earlier.head == reading.head
-    whole = None if is_read else await history.compare(shown.base.sha, reading.head)
+    is_read = earlier.head == inspection.head
+    whole = None if is_read else await history.compare(shown.base.sha, inspection.head)
     if not is_read:
         branches = BRANCHES.of(state).get(pull)
-        reading = replace(reading, reach=find_comparison_reach(None if branches and branches.base else whole))
+        inspection = replace(inspection, reach=find_comparison_reach(None if branches and branches.base else whole))
     if whole is None:
-        return BranchWork(reading, delivered)
-    branch = _Branch(history, whole, reading.head, delivered)
+        return BranchWork(inspection, delivered)
+    branch = _Branch(history, whole, inspection.head, delivered)
     has_work = {work.issue: await branch.has_work(work) for work in delivered}
     kept = tuple(issue for issue in has_work if has_work[issue])
     lost = tuple(LostWork(issue, branch.list_named_commits(issue)) for issue in has_work if has_work[issue] is False)
-    if lost and not reading.is_final:
+    if lost and not inspection.is_final:
         # For a moment after a push, GitHub still shows the pull request with its earlier head.
-        newer = await history.compare(reading.head, shown.head.ref)
+        newer = await history.compare(inspection.head, shown.head.ref)
         if newer and newer.total_commits:
             raise Outage("GitHub does not show the pull request's newest commit yet")
     present = [work for work in delivered if has_work[work.issue] is not False]
     strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
-    reading = replace(reading, strays=strays, unreported=branch.list_unreported(present))
+    inspection = replace(inspection, strays=strays, unreported=branch.list_unreported(present))
     if parent := await _find_head_before_clean_merge(history, whole, shown):
-        reading = replace(reading, base_merges=(*earlier.base_merges, (reading.head, parent)))
-    return BranchWork(reading, delivered, kept, lost)
+        inspection = replace(inspection, base_merges=(*earlier.base_merges, (inspection.head, parent)))
+    return BranchWork(inspection, delivered, kept, lost)
 
 
 def find_comparison_reach(comparison: CommitComparison | None) -> ChangeReach:

@@ -302,8 +302,8 @@ class ImportEntryWriter:
         has_check = item.kind is ItemKind.PULL_REQUEST and not self.work.is_scan
         if not has_check and not may_contain_reference(text, grammar):
             return False
-        reading = parse_content(text, grammar, plan=False)
-        return reading.unread if has_check else bool(reading.unknown_blockers)
+        parsed = parse_content(text, grammar, plan=False)
+        return parsed.unread if has_check else bool(parsed.unknown_blockers)
 
     def _needs_logging(self, listed_item: FetchedItem) -> bool:
         """Return whether ``listed_item`` still exists and has information that the state lacks."""

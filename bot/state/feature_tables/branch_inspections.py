@@ -23,7 +23,7 @@ class UnreportedCommit:
 
 
 @dataclass(frozen=True, slots=True)
-class BranchReading:
+class BranchInspection:
     head: str = ""
     """The commit at which the branch was read. It is empty if a runner has reported a push since."""
     is_final: bool = False
@@ -47,17 +47,17 @@ class DeliveredWork:
     repairs: tuple[str, ...] = ()
 
 
-BRANCH_READINGS = FeatureTable("branch-readings", IssueId, BranchReading)
+BRANCH_INSPECTIONS = FeatureTable("branch-readings", IssueId, BranchInspection)
 
 
-def get_branch_reading(pull: IssueId, state: State) -> BranchReading:
-    return BRANCH_READINGS.of(state).get(pull) or BranchReading()
+def get_branch_inspection(pull: IssueId, state: State) -> BranchInspection:
+    return BRANCH_INSPECTIONS.of(state).get(pull) or BranchInspection()
 
 
 def get_change_reach(pull: IssueId, head: str, state: State) -> ChangeReach:
     """Return whom ``pull`` can reach at the commit ``head``. One that ecos has not read can reach all users."""
-    reading = get_branch_reading(pull, state)
-    return reading.reach if reading.head == head else ChangeReach.ALL_USERS
+    inspection = get_branch_inspection(pull, state)
+    return inspection.reach if inspection.head == head else ChangeReach.ALL_USERS
 
 
 def map_delivered_work(state: State) -> dict[IssueId, list[DeliveredWork]]:
@@ -82,9 +82,9 @@ def list_delivered_work(pull: IssueId, state: State) -> tuple[DeliveredWork, ...
 
 def is_head_unread(pull: IssueId, head: str, state: State) -> bool:
     """Return whether ecos has yet to check which of its issues' work ``pull`` has at the commit ``head``."""
-    return get_branch_reading(pull, state).head != head and pull in map_delivered_work(state)
+    return get_branch_inspection(pull, state).head != head and pull in map_delivered_work(state)
 
 
 def is_merge_unread(pull: IssueId, state: State) -> bool:
     """Return whether ecos has yet to check which of its issues' work the merged ``pull`` has brought."""
-    return not get_branch_reading(pull, state).is_final and pull in map_delivered_work(state)
+    return not get_branch_inspection(pull, state).is_final and pull in map_delivered_work(state)

@@ -38,7 +38,7 @@ from bot.text.sentences.word_lists import (
 
 
 class SentencePatternMatch(NamedTuple):
-    """The relation that a sentence pattern states, and whether that reading is certain."""
+    """The relation that a sentence pattern states, and whether that meaning is certain."""
 
     word: DirectedRelation
     sure: bool

@@ -69,7 +69,7 @@ def _list_activity_facts(inbound: Inbound, situation: Situation) -> Iterator[Fac
             if items and inbound.source.sender.id != situation.own_user:
                 yield from _renew_claims_of_actor(items, inbound.source.sender, state)
                 is_new = not (inbound.edited or inbound.imported)
-                if is_new and not any(text.reading.placed for text in situation.heard):
+                if is_new and not any(text.parsed.placed for text in situation.heard):
                     yield from _notify_holders_of_comment(items, inbound, state)
         case ItemWritten(item=ItemSnapshot(kind=ItemKind.ISSUE)) if inbound.item.id in state.items:
             yield from _list_issue_change_facts(inbound, situation)

@@ -10,7 +10,7 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 
-MAX_READING_DELAY = HOUR
+MAX_READ_DELAY = HOUR
 """After this time, an issue that ecos could not read is taken for deleted."""
 
 
@@ -46,7 +46,7 @@ def is_being_filed(file: PlanFile, state: State, get_text: TextLookup) -> bool:
 def has_unread_issue(repo: RepoId, state: State) -> bool:
     """Return whether an issue that was given to agents is filed, but its text is not read yet."""
     return any(
-        item.repo == repo and item not in state.items and state.recorded_at - request.at < MAX_READING_DELAY
+        item.repo == repo and item not in state.items and state.recorded_at - request.at < MAX_READ_DELAY
         for item, request in RUN_REQUESTS.of(state).items()
     )
 

@@ -37,7 +37,7 @@ def follow_edit(inbound: Inbound, situation: Situation) -> Decision:
 
 def _update_requests(repair: RepairState, update: TextUpdate, cause: str) -> Iterator[Request]:
     origin = update.incoming.origin
-    run_again = {line.start for line in update.reading.placed}
+    run_again = {line.start for line in update.parsed.placed}
     unmatched = [line.remark for line in update.commands if line.remark and line.start not in run_again]
     for request in repair.requests:
         is_editors = _is_made_at(request, origin) and request.login == update.incoming.by.login

@@ -7,7 +7,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember, TogetherChosen
 from bot.state.fold.facts import FactFold
@@ -111,9 +111,9 @@ def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: 
         if any(row is other for other in kept) or row.fails_earlier_tests or row.restored_commits or row.starts_over
     )
     RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
-    if reading := BRANCH_READINGS.of(branch).get(fact.delivery.pull):
-        unread = BranchReading(unreported=reading.unreported, base_merges=reading.base_merges)
-        BRANCH_READINGS.put(branch, fact.delivery.pull, unread, index)
+    if inspection := BRANCH_INSPECTIONS.of(branch).get(fact.delivery.pull):
+        unread = BranchInspection(unreported=inspection.unreported, base_merges=inspection.base_merges)
+        BRANCH_INSPECTIONS.put(branch, fact.delivery.pull, unread, index)
 
 
 def _fold_proof_amended(branch: State, fact: ProofAmended, index: Index, now: Instant) -> None:

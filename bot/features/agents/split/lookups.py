@@ -180,20 +180,20 @@ class SplitLookups(TextTrustChecker):
     def get_stored_text(self, text: TextId | None) -> str | None:
         return self._context.history.get_text(text) if text else None
 
-    def serialize_file_readings(self) -> str:
-        """Return as JSON which files the crew has read, for :meth:`restore_file_readings`."""
-        return dump_prompt_json(FileLookupRecords(tuple(self.code_tools.readings)))
+    def serialize_file_lookups(self) -> str:
+        """Return as JSON which files the crew has read, for :meth:`restore_file_lookups`."""
+        return dump_prompt_json(FileLookupRecords(tuple(self.code_tools.records)))
 
-    async def restore_file_readings(self, logged_readings: str | None) -> None:
-        """Read again the files that the crew read before a restart. ``logged_readings`` is None if the log
+    async def restore_file_lookups(self, logged_lookups: str | None) -> None:
+        """Read again the files that the crew read before a restart. ``logged_lookups`` is None if the log
         lacks them.
         """
         try:
-            readings = parse_dataclass(FileLookupRecords, logged_readings or "").readings
+            records = parse_dataclass(FileLookupRecords, logged_lookups or "").readings
         except MalformedJson:
             self._knows_all_files_read = False
         else:
-            self._knows_all_files_read = await self.code_tools.replay_readings(readings)
+            self._knows_all_files_read = await self.code_tools.replay_lookups(records)
 
     async def fetch_role(self, user: Actor, repo: RepoId) -> Permission:
         """Return the permission of ``user`` in ``repo``, and retry with backoff until GitHub answers.

@@ -80,7 +80,7 @@ class SplitRunner(DraftRunner):
         draft = self._get_unwritten_draft(name)
         lookups = self._lookups.get(name)
         if draft and lookups and step.name == SplitRole.PLANNER and self._context.limits.model_reads_code:
-            await self._log_own_step(name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=())
+            await self._log_own_step(name, draft.item, LOOKUPS_STEP, lookups.serialize_file_lookups(), stands=())
 
     async def _run_agent(self, draft_id: DraftId, profile: str) -> Finished:
         """Have the agent of ``profile`` plan in place of the crew."""
@@ -128,7 +128,7 @@ class SplitRunner(DraftRunner):
             item, context, self._gather_dependencies, for_agent=bool(profile)
         )
         if len(draft.steps) > 1 and not profile:  # An agent begins anew after a restart.
-            await lookups.restore_file_readings(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
+            await lookups.restore_file_lookups(lookups.get_stored_text(dict(draft.steps).get(LOOKUPS_STEP)))
         choice = None if draft.steps else await self._log_planner_brief(draft_id, draft, lookups)
         draft, brief = self._require_draft_and_brief(draft_id)
         if choice is None:  # After a restart, the brief lacks what was left out.

@@ -18,7 +18,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, is_head_unread
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_head_unread
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
@@ -34,7 +34,7 @@ def build_verdict_check(pull: IssueId, audience: Audience) -> CheckRun | None:
     head = state.head_commits.get(pull)
     if not (head and list_pull_deliveries(pull, state) and is_adopted(pull.repo, state)):
         return None
-    # A commit status cannot be neutral. Only the reading of a branch shows whose work and commits it has.
+    # A commit status cannot be neutral. Only the inspection of a branch shows whose work and commits it has.
     if audience.uses_commit_statuses or is_head_unread(pull, head, state):
         return None
     findings = {
@@ -61,10 +61,10 @@ def list_verdict_refreshes(inbound: Inbound, situation: Situation, changes: Deci
 
 
 def _list_pulls_with_changed_work(before: State, after: State) -> Iterator[IssueId]:
-    yield from BRANCH_READINGS.find_changed_keys(before, after)
+    yield from BRANCH_INSPECTIONS.find_changed_keys(before, after)
     yield from PULL_TESTS.find_changed_keys(before, after)
     for pull in find_changed_keys(before.head_commits, after.head_commits):
-        if pull in BRANCH_READINGS.of(after):
+        if pull in BRANCH_INSPECTIONS.of(after):
             yield pull
     for state in (before, after):
         for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):

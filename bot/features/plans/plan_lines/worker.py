@@ -1,6 +1,6 @@
 """Notices boxes to tick, and has a description read into the state after ecos edited its lines.
 
-That reading is needed because the rules ignore the webhooks of ecos's own edits.
+That read is needed because the rules ignore the webhooks of ecos's own edits.
 """
 
 from hashlib import sha256

@@ -25,7 +25,7 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.state import table
 from bot.state.feature_tables.agents import is_unregistered_bot
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, is_merge_unread
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_merge_unread
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
@@ -146,7 +146,7 @@ def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[I
     members = (JOINT_RUN_MEMBERS.of(after).get(issue) for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after))
     newly_joined = {member.pull for member in members if member and member.pull}
     pulls = {*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}
-    for pull in sorted(pulls.union(BRANCH_READINGS.find_changed_keys(before, after))):
+    for pull in sorted(pulls.union(BRANCH_INSPECTIONS.find_changed_keys(before, after))):
         landed_before = _list_landed_members(pull, before)
         for issue in _list_landed_members(pull, after):
             if issue not in landed_before:
@@ -216,10 +216,10 @@ async def _find_issues_github_leaves_open(
     grammar = name_lookup.get_thread_grammar(state, request.app, repository)
     mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
     text_request = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
-    reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
+    parsed = (await fetcher.read_texts(text_request)).results.get(body, EMPTY_PARSED_TEXT)
     closed_by_other_words = set[IssueId]()
     closed_by_github = set[IssueId]()
-    for claim in apply_github_closing_keywords(reading.claims):
+    for claim in apply_github_closing_keywords(parsed.claims):
         if claim.closes_mentioned_item and (resolved := name_lookup.look_up_mention(claim.mention, repository, state)):
             (closed_by_github if claim.is_recognized_as_closing_by_github else closed_by_other_words).add(resolved[1])
     return sorted(closed_by_other_words - closed_by_github)

@@ -10,7 +10,7 @@ from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_inspections import get_branch_reading, is_head_unread
+from bot.state.feature_tables.branch_inspections import get_branch_inspection, is_head_unread
 from bot.state.feature_tables.drops import DROPS, is_drop_pending, list_pending_drops
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MergeCause, MergeNote
@@ -85,7 +85,7 @@ def list_stated_issues(pull: IssueId, state: State) -> set[IssueId]:
 
 
 def _list_issues_with_work(pull: IssueId, state: State) -> set[IssueId]:
-    return {*list_stated_issues(pull, state), *get_branch_reading(pull, state).strays}
+    return {*list_stated_issues(pull, state), *get_branch_inspection(pull, state).strays}
 
 
 async def fetch_issues_with_work(pull: IssueId, head: str, state: State, send: Send) -> set[IssueId]:
@@ -94,4 +94,4 @@ async def fetch_issues_with_work(pull: IssueId, head: str, state: State, send: S
         return _list_issues_with_work(pull, state)
     work = await fetch_branch_work(pull, state, send)
     stated = list_stated_issues(pull, state) - {lost.issue for lost in work.lost}
-    return {*stated, *work.kept, *work.reading.strays}
+    return {*stated, *work.kept, *work.inspection.strays}

@@ -13,7 +13,7 @@ from bot.features.pulls.merging.landing_inspection import inspect_landing
 from bot.features.pulls.merging.later_words import judge_unread_words
 from bot.features.pulls.merging.outside.guard import judge_user_tests
 from bot.features.pulls.merging.pin_coverage import are_changes_covered
-from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
+from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts, PullState
 from bot.features.pulls.merging.remote_repository import (
     MergeablePull,
     RemoteRepository,
@@ -43,59 +43,59 @@ class FactReader:
     async def fetch_next_step(self, pull: IssueId) -> NextStep:
         """Read no more than is needed to say what is next for ``pull``, and return that."""
         while isinstance(step := find_next_step(pull, self._merge), Unread):
-            await self.read(step.pull, step.reading)
+            await self.read(step.pull, step.group)
         return step
 
-    async def read(self, pull: IssueId, reading: Reading) -> None:
+    async def read(self, pull: IssueId, group: FactGroup) -> None:
         """Renew the facts of one ``reading``, unless that was done."""
         facts = self._merge.pulls[pull]
-        if reading in facts.read:
+        if group in facts.read:
             return
         remote = find_remote_repository(pull.repo, self._audience.state, self._reads)
         remote_pull = await remote.fetch_pull(pull.number) if remote else None
         if remote and remote_pull and pull in self._audience.state.items:
-            facts = await self._renew(facts, reading, remote, remote_pull)
+            facts = await self._renew(facts, group, remote, remote_pull)
         else:
             facts = replace(facts, shown=replace(facts.shown, is_open=False))
-        self._merge.pulls[pull] = replace(facts, read=facts.read | {reading})
+        self._merge.pulls[pull] = replace(facts, read=facts.read | {group})
 
     async def _renew(
-        self, facts: PullFacts, reading: Reading, remote: RemoteRepository, remote_pull: MergeablePull
+        self, facts: PullFacts, group: FactGroup, remote: RemoteRepository, remote_pull: MergeablePull
     ) -> PullFacts:
         pinned = facts.pinned
         candidate = MergeCandidate(self._merge.request, pinned, self._audience, self._merge.now)
         state = self._audience.state
-        match reading:
-            case Reading.PULL:
+        match group:
+            case FactGroup.PULL:
                 return replace(facts, shown=_convert_pull(remote_pull))
-            case Reading.NEW_COMMIT:
+            case FactGroup.NEW_COMMIT:
                 return replace(facts, announced=await _find_announced_commit(facts.shown.head, candidate, remote))
-            case Reading.OBSTACLES:
+            case FactGroup.OBSTACLES:
                 return replace(facts, has_unmet_obstacle=await _has_unmet_obstacle(candidate, self._reads))
-            case Reading.DROPPED_WORK:
+            case FactGroup.DROPPED_WORK:
                 dropped = await fetch_dropped_issues(pinned.pull, facts.shown.head, state, self._reads)
                 return replace(facts, dropped=tuple(dropped))
-            case Reading.RIGHTS:
+            case FactGroup.RIGHTS:
                 return replace(facts, refusal=await _find_refusal(candidate, remote))
-            case Reading.LANDINGS:
+            case FactGroup.LANDINGS:
                 return await _renew_red_landings(facts, candidate, self._reads)
-            case Reading.TEST:
+            case FactGroup.TEST:
                 base_commit = await remote.fetch_branch_tip(pinned.base)
                 test = await _judge_tests(candidate, self._reads, base_commit)
                 return replace(facts, base_commit=base_commit, test=test)
-            case Reading.QUEUE:
+            case FactGroup.QUEUE:
                 related = list_related_pulls(pinned.pull, self._merge)
                 return replace(facts, queue=judge_queue(candidate, facts.test or UpdateBranch(), related))
-            case Reading.DEPENDENCIES:
+            case FactGroup.DEPENDENCIES:
                 is_unsure = _has_unread_description(candidate, remote_pull)
                 is_open = is_unsure or await _has_open_dependency(candidate, self._reads)
                 return replace(facts, has_open_dependency=is_open)
-            case Reading.CHECKS:
+            case FactGroup.CHECKS:
                 checks = await fetch_pull_checks(remote_pull, remote, with_history=self._with_history)
                 return replace(facts, checks=checks)
-            case Reading.LATER_WORDS:
+            case FactGroup.LATER_WORDS:
                 return replace(facts, later_word=await judge_unread_words(candidate, remote))
-            case Reading.LAST_LOOK:
+            case FactGroup.LAST_LOOK:
                 return await _take_last_look(facts, candidate, _bypass_round(remote))
 
 

@@ -18,7 +18,7 @@ from bot.features.pulls.merging.check_guard import (
     list_final_failures,
 )
 from bot.features.pulls.merging.facts import REQUEST_LIFETIME
-from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, Reading
+from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts
 from bot.state.check_judge import list_check_names
 from bot.state.feature_tables.landings import BranchHealth, Landing
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
@@ -29,7 +29,7 @@ class Unread:
     """The finding that the next guard needs a ``reading`` of ``pull``."""
 
     pull: IssueId
-    reading: Reading
+    group: FactGroup
 
 
 _Findings = Iterator[NextStep | Unread | None]
@@ -99,19 +99,19 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
     yield from _iter_endings(facts, merge)
     if facts.dropped:
         yield from _iter_dropped_work(facts)
-    yield _require(facts, Reading.RIGHTS)
+    yield _require(facts, FactGroup.RIGHTS)
     yield Halt(facts.refusal) if facts.refusal else None
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
         yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
     # A test with a library whose branch is red would start a repair of correct code.
-    yield _require(facts, Reading.LANDINGS)
+    yield _require(facts, FactGroup.LANDINGS)
     landing_halts = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
     yield min(filter(None, landing_halts), key=lambda halt: halt.is_wait, default=None)
     # The test comes before the other waits, since the pull requests that it depends on wait for it too.
-    yield _require(facts, Reading.TEST)
+    yield _require(facts, FactGroup.TEST)
     if facts.test and facts.test.is_wait:
-        yield _require(facts, Reading.QUEUE)
+        yield _require(facts, FactGroup.QUEUE)
     if facts.test and not _is_turn(facts.queue):
         yield facts.queue or facts.test
     if merge.now < facts.pinned.ready_at + CHECKS_GRACE_PERIOD:
@@ -123,7 +123,7 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
     if minds_related and not turn:
         yield from _iter_related_findings(facts, merge)
     yield from _iter_dropped_work(facts)
-    yield _require(facts, Reading.LATER_WORDS)
+    yield _require(facts, FactGroup.LATER_WORDS)
     yield facts.later_word
     yield from _iter_findings_in_advance(facts, merge, turn) if turn else _iter_last_findings(facts, merge)
 
@@ -132,7 +132,7 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     """Find what has ended the merge of a pull request since the request."""
     pinned = facts.pinned
     shown = facts.shown
-    yield _require(facts, Reading.PULL)
+    yield _require(facts, FactGroup.PULL)
     if shown.base != pinned.base:  # Also a merge into that branch finishes nothing.
         yield Halt(MergeStage.RETARGETED)
     if shown.merge_commit is not None:
@@ -140,7 +140,7 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     if not shown.is_open:
         yield Halt(MergeStage.CLOSED)
     if shown.head != pinned.head:
-        yield _require(facts, Reading.NEW_COMMIT)
+        yield _require(facts, FactGroup.NEW_COMMIT)
         yield facts.announced or Halt(MergeStage.NEW_COMMIT)
     if shown.mergeable is False:
         yield Halt(MergeStage.CONFLICT)
@@ -153,7 +153,7 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     if facts.is_overruled:
         yield Halt(MergeStage.CHANGES_REQUESTED)
     yield _judge_stopped_others(facts, merge.stopped_stages)
-    yield _require(facts, Reading.OBSTACLES)
+    yield _require(facts, FactGroup.OBSTACLES)
     if facts.has_unmet_obstacle:
         yield Halt(MergeStage.DEPENDENCY)
 
@@ -168,7 +168,7 @@ def _judge_stopped_others(facts: PullFacts, stopped: Mapping[IssueId, MergeStage
 
 
 def _iter_dropped_work(facts: PullFacts) -> _Findings:
-    yield _require(facts, Reading.DROPPED_WORK)
+    yield _require(facts, FactGroup.DROPPED_WORK)
     if facts.dropped:  # No option overrides this.
         yield _build_halt(MergeStage.CANCELLED, MergeCause.DROPPED_WORK, *facts.dropped)
 
@@ -196,7 +196,7 @@ def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: M
 def _iter_content_findings(facts: PullFacts) -> _Findings:
     """Find what holds a pull request in its description, its commits and its pins."""
     if not facts.awaited:
-        yield _require(facts, Reading.DEPENDENCIES)
+        yield _require(facts, FactGroup.DEPENDENCIES)
         yield WAIT if facts.has_open_dependency else None
     if facts.is_head_unread:
         yield _build_halt(MergeStage.WAITING, MergeCause.BRANCH_UNREAD)
@@ -215,12 +215,12 @@ def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     """Find which checks hold a pull request, and whether its branch is to be updated."""
     if facts.awaited and facts.is_built_on_unseen_code:
         return
-    yield _require(facts, Reading.CHECKS)
+    yield _require(facts, FactGroup.CHECKS)
     check_halt = find_check_halt(facts, merge)
     is_update_due = facts.pinned.may_update and facts.shown.mergeable_state == "behind" and not facts.awaited
     # An update would hide a failed check, if CI does not start on the new commit.
     if is_update_due and (check_halt is None or check_halt.is_wait):
-        yield _require(facts, Reading.QUEUE)
+        yield _require(facts, FactGroup.QUEUE)
         if not _is_turn(facts.queue):
             yield facts.queue or UpdateBranch()
         elif check_halt:  # The pull request ahead waits for a check that may come only with the update.
@@ -234,10 +234,10 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
         if pull in merge.stages:
             continue
         other = merge.pulls[pull]
-        yield _require(other, Reading.PULL)
+        yield _require(other, FactGroup.PULL)
         if not other.shown.is_open:
             continue
-        yield _require(other, Reading.DROPPED_WORK)
+        yield _require(other, FactGroup.DROPPED_WORK)
         if other.dropped:
             yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_DROPPED, pull)
         if other.awaits_pin_repair:
@@ -247,7 +247,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
         if other.shown.mergeable is False:
             yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
         if not (other.is_built_on_unseen_code or merge.request.despite_checks):
-            yield _require(other, Reading.CHECKS)
+            yield _require(other, FactGroup.CHECKS)
             if failed := list_check_names(list_final_failures(other.checks.report, other.dependency_merged_at)):
                 yield Halt(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
 
@@ -276,9 +276,9 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -
     if facts.shown.mergeable is None:
         yield WAIT
     if facts.shown.mergeable_state == "blocked":
-        yield _require(facts, Reading.CHECKS)
+        yield _require(facts, FactGroup.CHECKS)
     if objection := judge_merge_state_in_advance(facts, merge):
-        yield _require(facts, Reading.LAST_LOOK)  # GitHub's state may be from before a check passed.
+        yield _require(facts, FactGroup.LAST_LOOK)  # GitHub's state may be from before a check passed.
         yield objection
     yield turn
     if facts.is_built_on_unseen_code:  # This wait comes after its turn, and so holds up no dependency.
@@ -286,7 +286,7 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -
 
 
 def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
-    yield _require(facts, Reading.LAST_LOOK)
+    yield _require(facts, FactGroup.LAST_LOOK)
     yield judge_merge_state(facts, merge)
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 
@@ -295,8 +295,8 @@ def _take_first(findings: _Findings) -> NextStep | Unread:
     return next(finding for finding in findings if finding)
 
 
-def _require(facts: PullFacts, reading: Reading) -> Unread | None:
-    return None if reading in facts.read else Unread(facts.pinned.pull, reading)
+def _require(facts: PullFacts, group: FactGroup) -> Unread | None:
+    return None if group in facts.read else Unread(facts.pinned.pull, group)
 
 
 def _is_turn(finding: NextStep | Unread | None) -> bool:

@@ -40,7 +40,7 @@ from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.branch_readings import get_change_reach
+from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State

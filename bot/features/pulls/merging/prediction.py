@@ -16,7 +16,7 @@ from bot.features.pulls.merging.outages import read_without_failing_repos
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
-from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, Reading
+from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts
 from bot.features.pulls.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.pulls.merging.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.features.pulls.merging.testers import mark_late_tests, preview_merge_test
@@ -25,7 +25,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.branch_readings import get_change_reach
+from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
@@ -72,23 +72,23 @@ async def fetch_prediction(
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
 
     async def read_facts(pull: IssueId) -> None:
-        for reading in (Reading.PULL, Reading.DROPPED_WORK, Reading.LANDINGS):
-            await reader.read(pull, reading)
+        for group in (FactGroup.PULL, FactGroup.DROPPED_WORK, FactGroup.LANDINGS):
+            await reader.read(pull, group)
         facts = merge.pulls[pull]
         if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
             facts = replace(facts, shown=replace(facts.shown, mergeable=False))
         # One that is not listed would get a request of its own, for the head and base that it has now.
         merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
         if is_thorough or pull in listing.pulls:
-            await reader.read(pull, Reading.RIGHTS)
+            await reader.read(pull, FactGroup.RIGHTS)
         if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
-            await reader.read(pull, Reading.CHECKS)
+            await reader.read(pull, FactGroup.CHECKS)
 
     own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
     readable = (pull for pull in merge.pulls if pull.repo not in listing.unreadable)
     pulls = [pull for pull in readable if is_thorough or pull in own_pulls]
     if pulls and pulls[0] in listing.pulls:  # Readers side by side would each ask for the App's rights.
-        await reader.read(pulls[0], Reading.RIGHTS)
+        await reader.read(pulls[0], FactGroup.RIGHTS)
     await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
     for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)

@@ -12,7 +12,7 @@ from bot.state.feature_tables.landings import Landing
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
 
 
-class Reading(Enum):
+class FactGroup(Enum):
     """A group of facts that is costly to get, mostly since GitHub must be asked."""
 
     PULL = auto()
@@ -53,7 +53,7 @@ class PullFacts:
     pinned: PinnedPull
     shown: PullState
     checks: PullChecks
-    read: frozenset[Reading] = frozenset()
+    read: frozenset[FactGroup] = frozenset()
 
     # The state has all of these.
     awaited: tuple[IssueId, ...] = ()
@@ -73,7 +73,7 @@ class PullFacts:
     dependency_merged_at: Instant = Instant(0)
     """When the last pull request that a runner built it on was merged. A check that began earlier is run again."""
 
-    # A reading renews each of these.
+    # A read renews each of these.
     announced: AnnouncedCommit | None = None
     """Its new head, if that has only what the requester was told of."""
     has_unmet_obstacle: bool = False

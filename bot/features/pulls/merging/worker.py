@@ -33,7 +33,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
@@ -58,7 +58,7 @@ class MergeWatcher(FeatureWorker):
         context.watch_state(PULL_TESTS.of, changed)
         context.watch_state(LANDINGS.of, changed)
         context.watch_state(MERGE_TESTS.of, changed)
-        context.watch_state(BRANCH_READINGS.of, changed)
+        context.watch_state(BRANCH_INSPECTIONS.of, changed)
         context.watch_state(REPAIRS.of, changed)
         context.watch_state(lambda state: state.head_commits, changed)
         late_updates = LateUpdateFinder()

@@ -15,7 +15,7 @@ from bot.orchestrator.jobs.job import JobView
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner_api import runs
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor
@@ -127,8 +127,8 @@ def test_review_is_not_even_announced_during_a_merge_and_begins_once_that_is_can
     pull = harness.do_plan()
     harness.settle()
     request_waiting_merge(harness, pull)
-    readings = BRANCH_READINGS.of(harness.state).set(harness.get_item_id(pull), BranchReading())
-    unread = replace(harness.state, tables=harness.state.tables.set(BRANCH_READINGS.name, readings))
+    inspections = BRANCH_INSPECTIONS.of(harness.state).set(harness.get_item_id(pull), BranchInspection())
+    unread = replace(harness.state, tables=harness.state.tables.set(BRANCH_INSPECTIONS.name, inspections))
 
     assert not [*PlanReviewJobs(None, None).list_jobs(JobView(unread, lambda _: None, harness.now))]
     assert (harness.take(), harness.describe()) == (None, None)

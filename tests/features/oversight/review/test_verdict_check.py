@@ -27,7 +27,7 @@ from bot.record.proof import (
     ReviewFinding,
 )
 from bot.runner_api.runs import PushedWork
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
@@ -63,7 +63,7 @@ MOVED_PIN = (PULL_TESTS, PULL, PullTests((CommitResult("head", "base", "coder", 
 
 
 def read_branch(head="head", **fields):
-    return BRANCH_READINGS, PULL, BranchReading(head, **fields)
+    return BRANCH_INSPECTIONS, PULL, BranchInspection(head, **fields)
 
 
 def remove_work(issue):

@@ -4,7 +4,7 @@ from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.pulls.merging.candidate import Halt
 from bot.features.pulls.merging.check_reports import PullChecks
 from bot.features.pulls.merging.ci_results import CiResults
-from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts, PullState, Reading
+from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts, PullState
 from bot.record.snapshots import Actor
 from bot.state.check_judge import CheckOutcome, CheckResult, judge_checks
 from bot.state.feature_tables.merges import ALREADY_READY, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
@@ -34,7 +34,7 @@ def make_pull(pull=LIB, *, pinned=(), shown=(), state="clean", unread=(), **fact
     return PullFacts(
         pinned=PinnedPull(pull, "head", "main", **{"ready_at": ALREADY_READY, **dict(pinned)}),
         shown=PullState(**{"head": "head", "base": "main", "mergeable": True, "mergeable_state": state, **dict(shown)}),
-        read=frozenset(Reading).difference(unread),
+        read=frozenset(FactGroup).difference(unread),
         **{"checks": make_checks(tests="passed"), "base_commit": "tip", **facts},
     )
 

@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import DAY, FOREVER, PinStage
 from bot.features.pulls.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
 from bot.features.pulls.merging.judge import Unread, find_next_step, judge_merge, list_related_pulls
-from bot.features.pulls.merging.pull_facts import Reading
+from bot.features.pulls.merging.pull_facts import FactGroup
 from bot.state.feature_tables.landings import BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import MergeStage
 from tests.features.pulls.merging.judge_harness import (
@@ -153,14 +153,14 @@ def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, next_step)
     assert find_next_step(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == next_step
 
 
-def list_readings(pull, make_facts):
+def list_reads(pull, make_facts):
     """List what the judge asks for, until it has a next step. ``make_facts`` takes what is unread of each."""
-    readings = []
+    reads = []
     while True:
-        merge = make_facts(lambda other: {*Reading} - {row.reading for row in readings if row.pull == other})
+        merge = make_facts(lambda other: {*FactGroup} - {row.group for row in reads if row.pull == other})
         if not isinstance(step := find_next_step(pull, merge), Unread):
-            return [(row.pull, row.reading.name) for row in readings]
-        readings.append(step)
+            return [(row.pull, row.group.name) for row in reads]
+        reads.append(step)
 
 
 BEFORE_CHECKS = ["PULL", "OBSTACLES", "RIGHTS", "LANDINGS", "TEST"]
@@ -184,8 +184,8 @@ READINGS = {
 
 @pytest.mark.parametrize(("facts", "names"), **list_rows(READINGS))
 def test_next_step_rests_only_on_what_was_read_and_nothing_else_is_read(facts, names):
-    readings = list_readings(LIB, lambda unread: make_merge(make_pull(unread=unread(LIB), **facts)))
-    assert readings == [(LIB, name) for name in names]
+    reads = list_reads(LIB, lambda unread: make_merge(make_pull(unread=unread(LIB), **facts)))
+    assert reads == [(LIB, name) for name in names]
 
 
 def make_library(pull=LIB, dependents=(APP,), **facts):
@@ -206,14 +206,12 @@ def test_dependent_is_read_before_the_last_look_at_its_library(was_just_judged, 
         return make_merge(*pulls, was_just_judged=was_just_judged)
 
     own = [(LIB, name) for name in ALL_READINGS]
-    assert list_readings(LIB, make_facts) == [*own[:-3], *((APP, name) for name in names), *own[-3:]]
+    assert list_reads(LIB, make_facts) == [*own[:-3], *((APP, name) for name in names), *own[-3:]]
 
 
 def test_dependent_that_was_left_out_is_read_before_its_library_merges():
-    readings = list_readings(
-        LIB, lambda unread: make_merge(make_library(), left_out=[make_pull(APP, unread=unread(APP))])
-    )
-    assert readings == [(APP, "PULL"), (APP, "DROPPED_WORK"), (APP, "CHECKS")]
+    reads = list_reads(LIB, lambda unread: make_merge(make_library(), left_out=[make_pull(APP, unread=unread(APP))]))
+    assert reads == [(APP, "PULL"), (APP, "DROPPED_WORK"), (APP, "CHECKS")]
 
 
 IN_JOINT_RUN = {"dependency_merged_at": FOREVER}
@@ -332,7 +330,7 @@ WITHOUT_APP = stop("dependency", "dependency-stopped", APP)
 RERUN = wait("checks-to-rerun", names=["tests"])
 PREDICTIONS = {
     "all merge": ({}, [None, None, None]),
-    "nothing is read": ({"unread": Reading, "shown": UNKNOWN, "state": "unknown"}, [None, None, None]),
+    "nothing is read": ({"unread": FactGroup, "shown": UNKNOWN, "state": "unknown"}, [None, None, None]),
     "a draft": (DRAFT, [None, None, None]),
     "conflict": ({"shown": CONFLICT}, [HELD_BY_APP, stop("conflict"), WITHOUT_APP]),
     "failure on a draft": ({**DRAFT, "checks": FAILING}, [HELD_BY_APP, FAILED, WITHOUT_APP]),

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.reading_ahead import read_ahead_for_listing
 from bot.features.pulls.merging.tools.service import describe_merge, fetch_judged_listing
 from bot.github.files.comparison import MAX_COMPARISON_FILES
 from bot.github.read_round import ReadRound, run_in_turn
-from bot.state.feature_tables.branch_readings import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, show_pull
 from tests.features.pulls.merging.judge_harness import APP, LIB, SITE
@@ -64,7 +64,7 @@ def test_pull_reaches_all_users_unless_github_shows_otherwise_for_the_listed_hea
 @pytest.mark.parametrize(("read_head", "reach", "comparisons"), [(HEAD, "no-user", 0), (NEW, "all-users", 1)])
 def test_stored_reach_counts_only_for_the_listed_head(read_head, reach, comparisons):
     desk = make_desk(show_comparison("vat.py"))
-    desk.put(BRANCH_READINGS, LIB, BranchReading(read_head, reach=ChangeReach.NO_USER))
+    desk.put(BRANCH_INSPECTIONS, LIB, BranchInspection(read_head, reach=ChangeReach.NO_USER))
     assert (list_reach(desk), count_comparisons(desk)) == (reach, comparisons)
 
 

@@ -20,7 +20,7 @@ from bot.record.policy import Agent, Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop
 from bot.state.feature_tables.merge_tests import UncheckedCommand
@@ -128,7 +128,7 @@ def test_merge_into_a_side_branch_frees_no_dependent(side_pulls, taken):
 DROPPED = IssueDrop(ANNA, NOW, DropStage.OUT)
 DROPS_BY_CASE = {
     "work of a run": ([(DROPS, ISSUE, DROPPED), (AGENT_RUNS, ISSUE, Run(NOW, pull=APP))], [ISSUE]),
-    "stray commit": ([(DROPS, ISSUE, DROPPED), (BRANCH_READINGS, APP, BranchReading(strays=(ISSUE,)))], [ISSUE]),
+    "stray commit": ([(DROPS, ISSUE, DROPPED), (BRANCH_INSPECTIONS, APP, BranchInspection(strays=(ISSUE,)))], [ISSUE]),
     "revert is due": ([(DROPS, ISSUE, replace(DROPPED, stage=DropStage.DUE, pull=APP))], [ISSUE]),
     "other work": ([(DROPS, ISSUE, DROPPED)], []),
 }

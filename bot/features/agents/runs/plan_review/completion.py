@@ -10,7 +10,7 @@ from bot.findings.stored import list_judged_commits, read_pull_proofs
 from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, get_branch_reading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, get_branch_inspection
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage, PullHeads
@@ -100,8 +100,8 @@ def _find_changed_pulls(plan: IssueId, review: PlanReview, state: State, get_tex
     """Yield the pull requests that are new or rejected since ``review`` began, or that have other work now."""
     reviewed = dict(review.heads)
     for pull in sorted({*reviewed, *dict(list_open_heads(plan, state))}):
-        reading = BRANCH_READINGS.of(state).get(pull)
-        has_unread_push = reading is not None and not (reading.head or reading.is_final)
+        inspection = BRANCH_INSPECTIONS.of(state).get(pull)
+        has_unread_push = inspection is not None and not (inspection.head or inspection.is_final)
         if pull not in reviewed or has_unread_push or has_state(pull, ItemState.CLOSED, state):
             yield pull
             continue
@@ -129,7 +129,7 @@ def _list_heads_with_same_work(pull: IssueId, head: str, state: State, get_text:
     parents = {commit: proof.merged_onto for commit, proof in proofs.items()}
     results = get_pull_tests(pull, state).results
     parents |= {result.commit: result.moved_from for result in results if result.moved_from}
-    parents |= get_branch_reading(pull, state).base_merges
+    parents |= get_branch_inspection(pull, state).base_merges
     heads = [head]
     while parent := parents.pop(heads[-1], ""):
         heads.append(parent)

@@ -8,7 +8,7 @@ from bot.orchestrator.sync.branch_work import BranchWork
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_inspections import BRANCH_READINGS, BranchReading
+from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -34,7 +34,7 @@ class BranchRead(Fact):
     """The issues of the pull request ``item`` are in step with its branch."""
 
     item: IssueId
-    reading: BranchReading
+    reading: BranchInspection
 
 
 @kind("work-removed")
@@ -56,7 +56,7 @@ def _fold_work_restored(branch: State, fact: WorkRestored, index: Index, now: In
 
 
 def _fold_branch_read(branch: State, fact: BranchRead, index: Index, now: Instant) -> None:
-    BRANCH_READINGS.put(branch, fact.item, fact.reading, index)
+    BRANCH_INSPECTIONS.put(branch, fact.item, fact.reading, index)
 
 
 FOLDS = (

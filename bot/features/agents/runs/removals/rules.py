@@ -32,7 +32,7 @@ def decide_branch_work(inbound: Inbound, situation: Situation) -> Decision:
     pull = inbound.item
     if inbound.work.delivered != list_delivered_work(pull, situation.known):
         return EMPTY_DECISION  # A runner has pushed meanwhile, so the branch is read again.
-    facts: tuple[Fact, ...] = (BranchRead(pull, inbound.work.reading),)
+    facts: tuple[Fact, ...] = (BranchRead(pull, inbound.work.inspection),)
     for lost in inbound.work.lost:
         facts += tuple(_decide_loss(lost, pull, situation.with_facts_applied(facts)))
     for issue in inbound.work.kept:

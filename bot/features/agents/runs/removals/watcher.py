@@ -13,10 +13,10 @@ from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.branch_inspections import (
-    BRANCH_READINGS,
-    BranchReading,
+    BRANCH_INSPECTIONS,
+    BranchInspection,
     DeliveredWork,
-    get_branch_reading,
+    get_branch_inspection,
     map_delivered_work,
 )
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
@@ -36,7 +36,7 @@ class _Look(NamedTuple):
     """The need to read the branch of ``pull``, since ``expected`` is not what was read last."""
 
     pull: IssueId
-    expected: BranchReading
+    expected: BranchInspection
     delivered: tuple[DeliveredWork, ...]
 
 
@@ -79,7 +79,7 @@ class BranchWatcher(FeatureWorker):
     async def _read_branch(self, pull: IssueId) -> None:
         state = self._context.state
         work = await fetch_branch_work(pull, state, self._context.send)
-        if work.reading != get_branch_reading(pull, state):
+        if work.inspection != get_branch_inspection(pull, state):
             await self._propose(BranchWorkSeen(pull, work))
 
     async def _propose(self, finding: BranchWorkSeen | ReopeningDue) -> None:
@@ -98,15 +98,15 @@ def _list_looks(state: State, now: Instant) -> list[_Look]:
     }
     looks = []
     for pull, delivered in map_delivered_work(state).items():
-        reading = get_branch_reading(pull, state)
-        if reading.is_final:
+        inspection = get_branch_inspection(pull, state)
+        if inspection.is_final:
             continue
         head = requested_heads.get(pull) or state.head_commits.get(pull)
         if has_state(pull, ItemState.MERGED, state):
             is_recent = now - get_merge_time(pull, state) < MAX_MERGE_AGE
             has_open_issue = any(has_state(work.issue, ItemState.OPEN, state) for work in delivered)
-            if is_recent or has_open_issue or pull in BRANCH_READINGS.of(state):
-                looks.append(_Look(pull, BranchReading(is_final=True), tuple(delivered)))
-        elif head and head != reading.head:
-            looks.append(_Look(pull, BranchReading(head), tuple(delivered)))
+            if is_recent or has_open_issue or pull in BRANCH_INSPECTIONS.of(state):
+                looks.append(_Look(pull, BranchInspection(is_final=True), tuple(delivered)))
+        elif head and head != inspection.head:
+            looks.append(_Look(pull, BranchInspection(head), tuple(delivered)))
     return looks

@@ -52,7 +52,7 @@ class CodeTools:
         self._files = CodeFetcher(context)
         self.seen_texts: defaultdict[RepoId, list[str]] = defaultdict(list)
         """The texts that the crew got, by repository."""
-        self.readings: list[FileLookupRecord] = []
+        self.records: list[FileLookupRecord] = []
         """The tool calls by which the crew got ``seen_texts``."""
         self.chosen_repos: tuple[RepoId, ...] = ()
         """The repositories that a person chose, which may get issues although their readers do not see the plan."""
@@ -108,28 +108,28 @@ class CodeTools:
             return answer
         texts = _list_revealed_texts(lookup, answer)
         self.seen_texts[repo] += texts
-        self.readings.append(FileLookupRecord(repo, checkout.commit, lookup, question, hash_text(repr(texts))))
+        self.records.append(FileLookupRecord(repo, checkout.commit, lookup, question, hash_text(repr(texts))))
         return {"repository": self._audience().render_repo_name(repo), **self.build_privacy_warning(repo), **answer}
 
-    async def replay_readings(self, readings: Iterable[FileLookupRecord]) -> bool:
+    async def replay_lookups(self, records: Iterable[FileLookupRecord]) -> bool:
         """Repeat the tool calls from before a restart, to restore ``seen_texts``.
 
         Return whether GitHub delivered all of the same texts again.
         """
-        for reading in readings:
-            if reading.repo not in self._context.state.repositories:
+        for record in records:
+            if record.repo not in self._context.state.repositories:
                 return False
             try:
-                checkout = await self.check_out(reading.repo, reading.commit or None)
+                checkout = await self.check_out(record.repo, record.commit or None)
                 if checkout is None:
                     return False
-                answer = await self._run_tool(checkout, reading.lookup, reading.asked)
+                answer = await self._run_tool(checkout, record.lookup, record.asked)
             except Outage:
                 return False
-            texts = _list_revealed_texts(reading.lookup, answer)
-            if hash_text(repr(texts)) != reading.digest:
+            texts = _list_revealed_texts(record.lookup, answer)
+            if hash_text(repr(texts)) != record.digest:
                 return False
-            self.seen_texts[reading.repo] += texts
+            self.seen_texts[record.repo] += texts
         return True
 
     def make_leak_check(self, brief: Brief, *, is_record_complete: bool) -> Callable[[str, RepoId], bool]:

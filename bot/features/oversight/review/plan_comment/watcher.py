@@ -49,7 +49,7 @@ COMMENT_LIFETIME = Duration(HOUR)
 
 
 @dataclass(frozen=True, slots=True)
-class _CommentReading:
+class _CachedFindings:
     threads: Sequence[Thread]
     findings: tuple[ObservedFinding, ...]
     expires_at: Instant
@@ -63,7 +63,7 @@ class OutlookWatcher(FeatureWorker):
         self._wake = WakeSignal(context.scheduler)
         self._has_news = False
         self._is_looking = False
-        self._readings: dict[IssueId, _CommentReading] = {}
+        self._cache: dict[IssueId, _CachedFindings] = {}
         self._commented: set[IssueId] = set()
 
     @property
@@ -114,7 +114,7 @@ class OutlookWatcher(FeatureWorker):
         context = self._context
         self._has_news = False
         self._is_looking = True
-        self._forget_outdated_readings()
+        self._forget_outdated_findings()
         try:
             state = context.state
             make_audience = partial(_make_audience, state, context.pages, context.now)
@@ -126,12 +126,12 @@ class OutlookWatcher(FeatureWorker):
         finally:
             self._is_looking = False
 
-    def _forget_outdated_readings(self) -> None:
-        self._readings = {
-            plan: reading
-            for plan, reading in self._readings.items()
-            if self._context.now < reading.expires_at
-            if self._commented.isdisjoint(thread.item for thread in reading.threads)
+    def _forget_outdated_findings(self) -> None:
+        self._cache = {
+            plan: cached
+            for plan, cached in self._cache.items()
+            if self._context.now < cached.expires_at
+            if self._commented.isdisjoint(thread.item for thread in cached.threads)
         }
         self._commented.clear()
 
@@ -150,8 +150,8 @@ class OutlookWatcher(FeatureWorker):
     async def _fetch_comment_findings(self, plan: IssueId, audience: Audience) -> tuple[ObservedFinding, ...]:
         context = self._context
         threads = list_threads(plan, audience)
-        if (reading := self._readings.get(plan)) and reading.threads == threads:
-            return reading.findings
+        if (cached := self._cache.get(plan)) and cached.threads == threads:
+            return cached.findings
         reads = ReadRound(partial(context.send, background=True), run_in_turn)
         try:
             findings = tuple(list_comment_findings(await fetch_comment_report(plan, audience, reads)))
@@ -162,7 +162,7 @@ class OutlookWatcher(FeatureWorker):
             unread = (ObservedFinding(plan, FindingKind.UNREAD_COMMENTS),)
             findings = shown.comment_findings if shown and shown.has_review else unread
             lifetime = RUNNER_CHECK_INTERVAL
-        self._readings[plan] = _CommentReading(threads, findings, Instant(context.now + lifetime))
+        self._cache[plan] = _CachedFindings(threads, findings, Instant(context.now + lifetime))
         return findings
 
 

@@ -88,7 +88,7 @@ def _parse_marked_title(line: str) -> tuple[str, tuple[str, ...]] | None:
 def _parse_plain_citation(line: str) -> tuple[str, tuple[str, ...]]:
     """Return the title and authors of a citation without markup.
 
-    Capitalised titles look like names, so of two possible readings the one with the longer title wins.
+    Capitalised titles look like names, so of two possible splits the one with the longer title wins.
     """
     if match := _INITIALS_THEN_TITLE.match(line) or _COMMA_SEPARATED_CITATION.match(line):
         return _extract_leading_title(match["rest"]), _extract_family_names(match[1])

@@ -12,7 +12,7 @@ from bot.github.pulls import Send
 from bot.github.read_round import forget_failure
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.branch_work import find_comparison_reach
-from bot.state.feature_tables.branch_readings import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.work.outside_users import list_outside_users
@@ -27,7 +27,7 @@ def list_pulls_to_compare(pulls: Mapping[IssueId, MergeablePull], audience: Audi
     return [
         pull
         for pull in for_default_branch
-        if get_branch_reading(pull, state).head != pulls[pull].head_commit
+        if get_branch_inspection(pull, state).head != pulls[pull].head_commit
         if pull in with_unknown_users or list_outside_users(pull.repo, (), uses, state)
     ]
 

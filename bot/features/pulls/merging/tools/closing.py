@@ -20,7 +20,7 @@ from bot.state.model import State
 from bot.system.tasks import wait_for
 
 CLOSING_TIMEOUT_SECONDS = 20.0
-READING_TIMEOUT_SECONDS = 12.0
+READ_TIMEOUT_SECONDS = 12.0
 """A little more than the time between two polls of an active repository."""
 
 
@@ -57,8 +57,8 @@ async def close_plan(
     # Until ecos has read the change, the next page would say that the plan can be closed.
     replica = calls.replica
     with suppress(TimeoutError):
-        reading = replica.wait_until(lambda: not _is_open(plan, replica.state))
-        await wait_for(reading, READING_TIMEOUT_SECONDS)
+        read = replica.wait_until(lambda: not _is_open(plan, replica.state))
+        await wait_for(read, READ_TIMEOUT_SECONDS)
     return True
 
 

@@ -56,7 +56,7 @@ class UseUpdater:
     def iter_steps(self) -> Iterator[Step]:
         """Yield the work that is due. Run each step before asking for the next, which depends on it."""
         for repo, files in self._readable.items():
-            listing = _digest(self._describe_reading(repo), files.etag or files.pushed_at)
+            listing = _digest(self._describe_summary_inputs(repo), files.etag or files.pushed_at)
             if listing != self._get_summary(repo).listing_digest:
                 yield repo, partial(self._summarize_manifests, repo, listing)
         # A library that could not be read must not hold up the other uses of its users.
@@ -80,7 +80,7 @@ class UseUpdater:
         summary = replace(
             stored,
             listing_digest=listing_digest,
-            files_digest=_digest(self._describe_reading(repo), tree.blobs, tree.submodules),
+            files_digest=_digest(self._describe_summary_inputs(repo), tree.blobs, tree.submodules),
             default_branch=traits.default_branch,
             head=None,
         )
@@ -107,7 +107,7 @@ class UseUpdater:
         head = await self._cache.fetch_head(repo)
         await self._log_summary(repo, replace(self._get_summary(repo), head=head))
 
-    def _describe_reading(self, repo: RepoId) -> object:
+    def _describe_summary_inputs(self, repo: RepoId) -> object:
         """Return all that a summary depends on, besides the files."""
         return READER_VERSION, self._names[repo], self._traits[repo]
 

@@ -13,7 +13,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.drops import ReportRevert, RevertJob
-from bot.state.feature_tables.branch_inspections import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
 from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repairs import list_repair_causes
@@ -27,7 +27,7 @@ class RevertJobs(JobKind[ReportRevert]):
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         for pull, (issue, drop) in _map_next_reverts(state).items():
-            version = repr((issue, drop.at, list_pull_members(pull, state), get_branch_reading(pull, state).head))
+            version = repr((issue, drop.at, list_pull_members(pull, state), get_branch_inspection(pull, state).head))
             job = describe_pull_job(self.name, pull, drop.profile, state)
             yield replace(job, version=version, awaited_since=drop.at)
 
@@ -45,7 +45,7 @@ class RevertJobs(JobKind[ReportRevert]):
             issue=issue.number,
             language=get_item_language(caller, pull).value,
             joined_issues=tuple(member.number for member in list_pull_members(pull, state)),
-            read_head=get_branch_reading(pull, state).head,
+            read_head=get_branch_inspection(pull, state).head,
             asked_at=drop.at,
         )
 

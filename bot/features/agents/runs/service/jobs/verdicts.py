@@ -18,7 +18,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.verdicts import VerdictJob
-from bot.state.feature_tables.branch_inspections import get_branch_reading
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
@@ -57,7 +57,7 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
     description = view.get_stored_text(state.items[pull].body) or ""
     is_untested = has_untested_commits(pull, state.head_commits[pull], state)
     # Runners ask every few seconds, so the proofs are not read for a branch that only they have changed.
-    has_news = is_untested or get_branch_reading(pull, state).unreported or list_standing_replies(pull, state)
+    has_news = is_untested or get_branch_inspection(pull, state).unreported or list_standing_replies(pull, state)
     if not (has_news or _says_untested(description, language)):
         return None
     outdated: dict[int, list[JudgedCommit]] = {}
