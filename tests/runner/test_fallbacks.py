@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
 from bot.runner.agents.launch import list_secret_values
 from bot.runner.agents.profiles import load_profile
-from bot.runner.blame.trial import TRIAL_FILE_NAME
+from bot.runner.blame.probe import TRIAL_FILE_NAME
 from bot.runner.fallbacks import FallbackRequests
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts

@@ -33,7 +33,7 @@ from bot.features.oversight.review.issue_review import list_verdicts
 from bot.features.oversight.review.pin_review import describe_pins
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.trial_texts import (
+from bot.features.pulls.merging.rehearsal_texts import (
     PinReader,
 )
 from bot.record.plain import from_plain, to_plain

@@ -23,7 +23,7 @@ from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.script_stage import ScriptStage
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.failure_judge import FailureJudge
-from bot.runner.blame.trial import prepare_trial
+from bot.runner.blame.probe import prepare_trial
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson, PlanBranchConflict, PullClosed

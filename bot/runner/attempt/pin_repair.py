@@ -7,7 +7,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
+from bot.runner.pins.rehearsal import PinTrialRun, TrialFailed, TrialInterrupted
 from bot.runner.result import AttemptResult
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge

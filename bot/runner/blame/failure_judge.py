@@ -16,7 +16,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
-from bot.runner.blame.trial import prepare_trial, run_trial
+from bot.runner.blame.probe import prepare_trial, run_trial
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts

@@ -9,7 +9,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit
-from bot.runner.git.trial_merge import try_merge
+from bot.runner.git.scratch_merge import try_merge
 from bot.runner.github.pulls import PullBranches
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.siblings import Sibling

@@ -25,7 +25,7 @@ async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environme
     """End what runs for the job that had ``files``, and remove its scratch folder. Call this with their lock."""
     # The loop of jobs must stay quick to import.
     from bot.runner.agents import launch, supervise  # noqa: PLC0415
-    from bot.runner.blame.trial import prepare_trial  # noqa: PLC0415
+    from bot.runner.blame.probe import prepare_trial  # noqa: PLC0415
 
     folder = files.scratch
     job = launch.LaunchJob(

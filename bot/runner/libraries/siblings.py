@@ -7,7 +7,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
-from bot.runner.git.trial_merge import try_merge
+from bot.runner.git.scratch_merge import try_merge
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.remote import RemoteRepository

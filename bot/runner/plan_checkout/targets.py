@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone
 from bot.runner.git.fresh_checkout import BaseCommit
-from bot.runner.git.trial_merge import try_merge
+from bot.runner.git.scratch_merge import try_merge
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 

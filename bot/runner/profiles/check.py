@@ -12,7 +12,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame import trial
+from bot.runner.blame import probe as trial
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.pulls import PullRequestClient

@@ -9,7 +9,7 @@ from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.cost_estimate import estimate_cost
-from bot.runner.blame.trial import does_trial_fail_alike
+from bot.runner.blame.probe import does_trial_fail_alike
 from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree

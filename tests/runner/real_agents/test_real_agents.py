@@ -18,7 +18,7 @@ from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
-from bot.runner.blame import trial
+from bot.runner.blame import probe as trial
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs

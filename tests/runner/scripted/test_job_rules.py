@@ -15,7 +15,7 @@ from bot.runner.jobs import head_merger
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.jobs.pull_head import fetch_pull_head
 from bot.runner.libraries.stand_ins import PinnedSibling
-from bot.runner.pins import trial
+from bot.runner.pins import rehearsal as trial
 from bot.runner.pins.combination import Combination, CombinationBuilder
 from bot.runner.pins.merged_libraries import OutdatedPin
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover

@@ -46,7 +46,7 @@ from bot.state.feature_tables.job_waits import JOB_WAITS, find_untaken_job
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.pin_trials import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_trial_due
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, list_repair_causes
 from bot.state.feature_tables.standing_back import is_standing_back

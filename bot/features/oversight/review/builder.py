@@ -51,12 +51,12 @@ from bot.features.pulls.merging.outside.texts import find_missing_issues
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
+from bot.features.pulls.merging.rehearsal_texts import (
+    PinReader,
+)
 from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
 from bot.features.pulls.merging.testers import find_last_gap, preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
-from bot.features.pulls.merging.trial_texts import (
-    PinReader,
-)
 from bot.findings.finding import Finding
 from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience

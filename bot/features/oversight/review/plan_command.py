@@ -27,11 +27,11 @@ from bot.features.pulls.merging.listing import may_merge
 from bot.features.pulls.merging.prediction import fetch_thorough_prediction, predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order
+from bot.features.pulls.merging.rehearsal_texts import list_pin_repos
 from bot.features.pulls.merging.replies import render_pins
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
 from bot.features.pulls.merging.testers import preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
-from bot.features.pulls.merging.trial_texts import list_pin_repos
 from bot.findings.finding import Finding
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision_needs import (

@@ -7,7 +7,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.record.pins import PinFate, TriedPin
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
-from bot.state.feature_tables.pin_trials import find_last_trial
+from bot.state.feature_tables.pin_rehearsals import find_last_trial
 from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
 from bot.state.model import State
 from bot.work.graph import find_reachable

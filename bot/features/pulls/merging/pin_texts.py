@@ -14,7 +14,7 @@ from bot.features.pulls.merging.pin_choice import (
     list_unforced_waits,
     may_keep_pins,
 )
-from bot.features.pulls.merging.trial_texts import PinReader
+from bot.features.pulls.merging.rehearsal_texts import PinReader
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import PinnedPull, find_merge_request

@@ -15,6 +15,13 @@ from bot.features.pulls.merging.outages import is_landing_overdue
 from bot.features.pulls.merging.pin_texts import announce_pins
 from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut
 from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.rehearsal_texts import (
+    PinReader,
+    describe_moved_pins,
+    describe_old_pins,
+    list_pin_findings,
+    name_unshown_findings,
+)
 from bot.features.pulls.merging.selection import find_open_pulls
 from bot.features.pulls.merging.tested_texts import (
     announce_test,
@@ -30,13 +37,6 @@ from bot.features.pulls.merging.texts import (
     explain_omission,
 )
 from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
-from bot.features.pulls.merging.trial_texts import (
-    PinReader,
-    describe_moved_pins,
-    describe_old_pins,
-    list_pin_findings,
-    name_unshown_findings,
-)
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
 from bot.orchestrator.say.wording import render_item_names

@@ -23,7 +23,7 @@ from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeRequest, PinnedPull
-from bot.state.feature_tables.pin_trials import awaits_repair_of_pins
+from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests

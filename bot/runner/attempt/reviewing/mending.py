@@ -13,7 +13,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import record_summary
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.trial import does_trial_fail_alike
+from bot.runner.blame.probe import does_trial_fail_alike
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings

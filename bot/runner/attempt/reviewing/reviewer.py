@@ -16,7 +16,7 @@ from bot.runner.attempt.reviewing.change import get_start
 from bot.runner.attempt.reviewing.job import ReviewJob, hand_to_reviewer
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import PassedWork
-from bot.runner.blame.trial import prepare_trial
+from bot.runner.blame.probe import prepare_trial
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.builds import BuildFailed

@@ -17,7 +17,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pins.trial import PinTrialRun, TrialFailed, TrialInterrupted
+from bot.runner.pins.rehearsal import PinTrialRun, TrialFailed, TrialInterrupted
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement

@@ -13,9 +13,9 @@ from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.listing import MergeListing
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.pin_texts import announce_pins, describe_pin_stage
+from bot.features.pulls.merging.rehearsal_texts import PinReader, list_pin_findings
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
 from bot.features.pulls.merging.tools.service import describe_merge
-from bot.features.pulls.merging.trial_texts import PinReader, list_pin_findings
 from bot.record.fact import RepositoryObserved
 from bot.record.pins import KeptPin, PackageChange, PinTrial
 from bot.record.plain import to_plain

@@ -48,7 +48,7 @@ from bot.features.agents.runs.service.units import (
 )
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.progress import ProgressCache
-from bot.features.agents.runs.turns.trials import ComingTrials
+from bot.features.agents.runs.turns.rehearsals import ComingTrials
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs, WaitingDiff
 from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.group import ReplicaGroup

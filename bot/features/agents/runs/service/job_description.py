@@ -24,7 +24,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_p
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
-from bot.state.feature_tables.pin_trials import has_failed_with_pins
+from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 from bot.state.model import State

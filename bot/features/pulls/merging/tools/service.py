@@ -48,6 +48,11 @@ from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.features.pulls.merging.progress.steps import list_merge_steps
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.reading_ahead import read_ahead_for_listing
+from bot.features.pulls.merging.rehearsal_texts import (
+    PinReader,
+    list_pin_findings,
+    name_unshown_findings,
+)
 from bot.features.pulls.merging.rules import list_cancellations
 from bot.features.pulls.merging.selection import find_open_pulls
 from bot.features.pulls.merging.tested_texts import announce_test, announce_update
@@ -59,11 +64,6 @@ from bot.features.pulls.merging.texts import (
     explain_omission,
 )
 from bot.features.pulls.merging.tools.pacing import choose_sender
-from bot.features.pulls.merging.trial_texts import (
-    PinReader,
-    list_pin_findings,
-    name_unshown_findings,
-)
 from bot.features.pulls.merging.write import is_merge_under_way
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send

@@ -11,7 +11,7 @@ from bot.features.agents.runs.pin_facts import PinsHeldUp
 from bot.features.agents.runs.released.kept_pins import add_kept_pins
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
-from bot.features.agents.runs.service.trial_results import read_tried_locks
+from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern

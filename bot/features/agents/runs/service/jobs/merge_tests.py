@@ -11,7 +11,7 @@ from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.service.commit_results import build_unchecked_commands
 from bot.features.agents.runs.service.jobs.kind import JobKind
-from bot.features.agents.runs.service.trial_results import add_trial, read_tried_locks
+from bot.features.agents.runs.service.rehearsal_results import add_trial, read_tried_locks
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testers import MERGE_TEST_KIND, describe_test_job
 from bot.orchestrator.jobs.board import Lease

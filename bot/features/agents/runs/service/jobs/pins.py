@@ -11,7 +11,7 @@ from bot.features.agents.runs.pin_facts import PinsCalled
 from bot.features.agents.runs.service.commit_results import build_commit_result
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
-from bot.features.agents.runs.service.trial_results import read_tried_locks
+from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
@@ -21,7 +21,7 @@ from bot.runner_api import pins as types
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.pin_trials import find_last_trial
+from bot.state.feature_tables.pin_rehearsals import find_last_trial
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     MovedPin,

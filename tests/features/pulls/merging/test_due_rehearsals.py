@@ -7,7 +7,7 @@ from bot.features.pulls.merging.stored_facts import collect_stored_facts
 from bot.record.pins import PinTrial
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pin_trials import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_trial_due
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin

@@ -5,7 +5,7 @@ from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.state.feature_tables.merge_tests import has_fault_since
-from bot.state.feature_tables.pin_trials import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_trial_due
 from bot.state.model import State
 
 

@@ -16,7 +16,7 @@ from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
-from bot.state.feature_tables.pin_trials import has_failed_with_pins, is_trial_due, list_tried_heads
+from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_trial_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
 from bot.work.status import WorkModel

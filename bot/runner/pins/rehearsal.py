@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from bot.record.pins import PinTrial
 from bot.runner.agents.log import add_to_log
-from bot.runner.git.trial_merge import try_merge
+from bot.runner.git.scratch_merge import try_merge
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.combination import Combination, CombinationBuilder

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import PinKind
+from bot.runner.pins.rehearsal import is_outage
 from bot.runner.pins.stale_files import build_old_pin_pattern
-from bot.runner.pins.trial import is_outage
 from bot.toolchains.toolchain import Pin
 
 COMMIT = "0123456789abcdef" * 2 + "01234567"
