@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from benchmarks.harness.report import percentile, spread
 from bot.dashboard.pace_simulation import (
-    TRIAL_COUNT,
+    SIMULATION_COUNT,
     WINDOW_WEEKS,
     DaysEstimate,
     count_items_per_period,
@@ -68,7 +68,7 @@ def textbook(known: list[int], today: int, size: int) -> DaysEstimate | None:
     merged, dice = Counter(known), Random(today)
     daily = [merged[today - back] for back in range(HISTORY)]
     ends: list[float] = []
-    for _ in range(TRIAL_COUNT):
+    for _ in range(SIMULATION_COUNT):
         days, left = 0, size
         while left > 0:
             days, left = days + 1, left - daily[int(dice.random() * HISTORY)]

@@ -20,9 +20,9 @@ from bot.work.activity import DORMANT_AFTER_WEEKS
 
 DAYS_PER_WEEK = 7
 WINDOW_WEEKS = 26
-"""The number of recent weeks from which the trials draw their samples."""
+"""The number of recent weeks from which the simulations draw their samples."""
 HORIZON_WEEKS = 104
-"""The most weeks that a trial simulates, and also the weeks of history from which the drift is measured."""
+"""The most weeks that a simulation simulates, and also the weeks of history from which the drift is measured."""
 MIN_FINISHED_ITEMS = 5
 """Counting the pace in weeks needs this many finished items in the window."""
 MIN_ACTIVE_WEEKS = 4
@@ -33,7 +33,7 @@ SETTLING_DAYS = 14
 """For this many days, new items may outnumber finished ones, because the plan is still being written out."""
 MAX_EARLY_GROWTH_RATE = 0.5
 """When the pace is counted in days, at most this many new items are expected for each finished one."""
-TRIAL_COUNT = 400
+SIMULATION_COUNT = 400
 DRIFT_SHARE = 0.55
 """The share of past changes of pace that is taken as drift. The sampled weeks already vary by themselves."""
 DEFAULT_LOG_PACE_CHANGE = 0.8
@@ -50,7 +50,7 @@ class NoDateReason(Enum):
 
 
 class DaysEstimate(NamedTuple):
-    """The numbers of days from today by whose end 50 % and 85 % of the trials are done."""
+    """The numbers of days from today by whose end 50 % and 85 % of the simulations are done."""
 
     p50: int
     p85: int
@@ -71,7 +71,7 @@ class PaceHistory(NamedTuple):
 
     @property
     def window(self) -> "PaceHistory":
-        """The recent periods from which the trials draw their samples."""
+        """The recent periods from which the simulations draw their samples."""
         start = -WINDOW_WEEKS * DAYS_PER_WEEK // self.period_days
         return PaceHistory(self.done[start:], self.added[start:], self.active[start:], self.period_days)
 
@@ -131,16 +131,16 @@ def estimate_days_left(items_left: int, pace: PaceHistory, chain_days: float = 1
     # A few days show no drift apart from that error.
     change = 0 if pace.is_daily else _measure_pace_change(pace.done, ceil(items_left / mean))
     sigma = max(DRIFT_SHARE * change, min(error, 10))
-    trial_days = []
+    simulation_days = []
     for normal_quantile, draws in _generate_random_draws(HORIZON_WEEKS * DAYS_PER_WEEK // pace.period_days):
         speed = exp(sigma * normal_quantile)
         chain_periods = _simulate_periods_needed(chain_days / speed, window.active, draws) if chain_days > 1 else 0
-        trial_days.append(
+        simulation_days.append(
             pace.period_days * max(_simulate_periods_needed(items_left / speed, net_progress, draws), chain_periods)
         )
-    trial_days.sort()
-    p50 = trial_days[TRIAL_COUNT // 2]
-    p85 = trial_days[TRIAL_COUNT * 85 // 100]
+    simulation_days.sort()
+    p50 = simulation_days[SIMULATION_COUNT // 2]
+    p85 = simulation_days[SIMULATION_COUNT * 85 // 100]
     return NoDateReason.TOO_FAR if p85 == inf else DaysEstimate(ceil(p50), ceil(p85))
 
 
@@ -192,14 +192,14 @@ def _measure_pace_change(done: Sequence[int], weeks: int) -> float:
 
 @cache
 def _generate_random_draws(periods: int) -> list[tuple[float, Sequence[int]]]:
-    """Return, for each trial, a quantile of the normal distribution and one pseudo-random number per period.
+    """Return, for each simulation, a quantile of the normal distribution and one pseudo-random number per period.
 
     The values are the same on every machine.
     """
     return [
         (
-            NormalDist().inv_cdf((trial + 0.5) / TRIAL_COUNT),
-            array("H", unpack(f">{periods}H", shake_128(b"%d" % trial).digest(2 * periods))),
+            NormalDist().inv_cdf((simulation + 0.5) / SIMULATION_COUNT),
+            array("H", unpack(f">{periods}H", shake_128(b"%d" % simulation).digest(2 * periods))),
         )
-        for trial in range(TRIAL_COUNT)
+        for simulation in range(SIMULATION_COUNT)
     ]

@@ -1,6 +1,6 @@
-"""Defines what a trial of pins has found, as it is sent and as it is stored.
+"""Defines what a rehearsal of pins has found, as it is sent and as it is stored.
 
-A *trial* moves the pins of a pull request in a scratch checkout, before its libraries are merged or released.
+A *rehearsal* moves the pins of a pull request in a scratch checkout, before its libraries are merged or released.
 """
 
 from enum import StrEnum
@@ -47,8 +47,8 @@ class PackageChange:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class PinTrial:
-    """The result of a trial."""
+class PinRehearsal:
+    """The result of a rehearsal."""
 
     has_failed: bool = False
     """Whether the moves could not be resolved, or something newly fails with them. All else is empty then."""

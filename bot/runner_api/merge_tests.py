@@ -2,10 +2,10 @@
 
 from typing import Annotated, Literal
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, field
 
 from bot.api.arguments import Arguments, Item
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.runner_api.pins import (
     MAX_SIBLINGS_PER_RESULT,
     CommandText,
@@ -79,7 +79,7 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
     """The first tests that newly fail, or the commands that name none. They have no secrets."""
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
-    trial: PinTrial | None = None
+    rehearsal: PinRehearsal | None = field(default=None, name="trial")
     tried_locks: LockPatches = LockPatches()
 
 

@@ -89,7 +89,7 @@ class PrivateDependency(Struct, frozen=True):
 
 
 class LockPatches(Struct, frozen=True):
-    """The changes that a trial has made to lock files, as git prints them."""
+    """The changes that a rehearsal has made to lock files, as git prints them."""
 
     all_moved: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
     some_kept: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
@@ -128,7 +128,7 @@ class PinJob(PullJob, frozen=True, kw_only=True):
     accepts_old_pins: bool = False
     """Whether that request lets the pins stay that need a person, if the tests pass so."""
     have_old_pins_failed: bool = False
-    """Whether a trial has failed without these pins."""
+    """Whether a rehearsal has failed without these pins."""
     tried_locks: LockPatches = LockPatches()
 
 

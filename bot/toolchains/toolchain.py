@@ -15,7 +15,7 @@ LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""
 BUILDS_FOLDER = f"{LINKS_FOLDER}/builds"
 MOVE_FOLDER = f"{LINKS_FOLDER}/move"
-"""The folder for the files of a move. The tests of a trial get what the move has left there, at the same path."""
+"""The folder for the files of a move. The tests of a rehearsal get what the move has left there, at the same path."""
 REFUSAL_EXIT_CODE = 78
 """The code with which a command of a move says that only a person can move the pins."""
 
@@ -143,7 +143,7 @@ class MoveTarget:
     follows_branch: bool = False
     """Whether the requirement stays as it is. While the commands run, git finds ``target`` at the tip of its branch."""
     is_published: bool = True
-    """False for a commit of a trial that GitHub lacks, and that only the program git can fetch."""
+    """False for a commit of a rehearsal that GitHub lacks, and that only the program git can fetch."""
     sibling_name: str = ""
     """For a local build, the name of the folder beside the working tree that has the library's files."""
 
@@ -158,7 +158,7 @@ class MoveRequest:
     """The set-up commands that the user has accepted."""
     targets: Sequence[MoveTarget]
     tried_locks: Mapping[str, str] = field(default_factory=dict)
-    """The text that a trial has given each lock file, by its path. All but the targets keep these versions."""
+    """The text that a rehearsal has given each lock file, by its path. All but the targets keep these versions."""
     commits_builds: bool = False
     """Whether the local builds go among the project's files, since its users set it up in a clone of their own."""
 
@@ -170,14 +170,14 @@ class PinMove:
     edits: Mapping[str, str] = field(default_factory=dict)
     """The new text of each manifest or lock file that changes, by its path. It is written before the commands run.
 
-    No manifest here names a local build, since a trial gives these texts to the project's own users.
+    No manifest here names a local build, since a rehearsal gives these texts to the project's own users.
     """
     commands: tuple[Command, ...] = ()
     """The commands that update the lock file and what is exported from it, with install scripts off."""
     files: Mapping[str, str] = field(default_factory=dict)
     """The files in ``MOVE_FOLDER`` that the commands need."""
     variables: Mapping[str, str] = field(default_factory=dict)
-    """The environment variables for the commands, and in a trial for the set-up and the tests too."""
+    """The environment variables for the commands, and in a rehearsal for the set-up and the tests too."""
     refusals: Mapping[str, str] = field(default_factory=dict)
     """For each package that ecos cannot move, why, and what a person must do. The other pins move all the same."""
     conflict: str = ""
@@ -259,9 +259,9 @@ class Toolchain(BasicToolchain):
     def plan_moves(self, request: MoveRequest) -> PinMove:
         """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once.
 
-        Each pin must reach exactly its target, even if a newer release exists, with install scripts off. In a trial,
-        a target may be a local build. The next set-up must find a new release, although the tool may have cached the
-        registry's list. For a pin that cannot move in this way, return a refusal.
+        Each pin must reach exactly its target, even if a newer release exists, with install scripts off. In a
+        rehearsal, a target may be a local build. The next set-up must find a new release, although the tool may have
+        cached the registry's list. For a pin that cannot move in this way, return a refusal.
         """
 
     def is_set_up_by_users(self, files: ProjectFiles) -> bool:

@@ -18,7 +18,7 @@ from bot.lab.sandbox.world import World
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.clock import wall_clock
 from tests.cli.living import STORY, WAZAA, build_bot_environment
-from tests.features.pulls.merging.pins_harness import make_trial, store_trial
+from tests.features.pulls.merging.pins_harness import make_rehearsal, store_rehearsal
 from tests.replica.harness import build_seeded_store
 
 
@@ -106,7 +106,7 @@ async def test_merge_command_asks_whether_to_wait_for_a_release(tmp_path, monkey
             assert await asyncio.to_thread(main, ("merge", "WAZAA#41", "--yes"), variables) == 0
             while replica.bot.state.items[library].is_open_pull:  # noqa: ASYNC110 nothing signals it
                 await asyncio.sleep(0.05)
-            store_trial(replica.bot.state, make_trial(old_pins_pass=True, library=library), pull, library)
+            store_rehearsal(replica.bot.state, make_rehearsal(old_pins_pass=True, library=library), pull, library)
             monkeypatch.setattr("sys.stdin", Keyboard("y\ny\n"))
             merging = asyncio.create_task(asyncio.to_thread(main, ("merge", "WAZAA#40"), variables))
             while not (pull in MERGE_REQUESTS.of(replica.bot.state) or merging.done()):  # noqa: ASYNC110 nothing signals it

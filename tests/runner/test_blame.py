@@ -1,4 +1,4 @@
-"""The runner uses trial runs to tell whether the issue, the agent or the base branch caused a failure.
+"""The runner uses probe runs to tell whether the issue, the agent or the base branch caused a failure.
 
 The agents are shell scripts.
 """
@@ -49,14 +49,14 @@ async def test_agent_outage_pauses_the_profile_and_uses_no_attempt(machine, outa
     assert await list_runs(machine) == [(0, None), (0, None)]
 
 
-async def test_crash_counts_as_an_attempt_if_the_agent_passes_the_trial_task(machine):
+async def test_crash_counts_as_an_attempt_if_the_agent_passes_the_probe_task(machine):
     agent = "grep -q ecos-trial && touch ecos-trial.txt"
     assert await machine.run_once(agent, attempts=1) == ["crashed"]
     assert await list_runs(machine) == [(1, "attempts")]
 
 
 @long
-async def test_agent_that_fails_one_issue_and_the_trial_task_still_works_on_other_issues(machine):
+async def test_agent_that_fails_one_issue_and_the_probe_task_still_works_on_other_issues(machine):
     machine.lab.open("api", "Add an index")
     endings = await machine.run_once(f"grep -q 'an index' && {WORK}")
     assert endings == ["crashed", "agent-failed", "pull-request", *["crashed"] * 3]
@@ -84,21 +84,21 @@ async def test_output_says_where_the_work_is_kept_after_an_outage(machine):
 
 
 @pytest.mark.guard
-async def test_no_trial_task_starts_after_the_daily_attempt_limit_is_reached(machine):
+async def test_no_probe_task_starts_after_the_daily_attempt_limit_is_reached(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1
 
 
 @long
-async def test_failure_without_a_trial_is_given_back_once_a_later_trial_shows_an_outage(machine):
+async def test_failure_without_a_probe_is_given_back_once_a_later_probe_shows_an_outage(machine):
     assert await machine.run_once("exit 1", attempts=1, daily_attempts=1) == ["crashed"]
     machine.lab.open("api", "Add an index")
     await machine.run_once("exit 1", attempts=1, daily_attempts=3)
     assert [attempts for attempts, _ in await list_runs(machine)] == [0, 0]
 
 
-async def test_known_outage_still_excuses_a_failure_when_no_new_trial_can_run(machine, monkeypatch):
-    monkeypatch.setattr(blame, "FAILURES_PER_TRIAL", 0)
+async def test_known_outage_still_excuses_a_failure_when_no_new_probe_can_run(machine, monkeypatch):
+    monkeypatch.setattr(blame, "FAILURES_PER_PROBE", 0)
     machine.lab.open("api", "Add an index")
     assert await machine.run_once("exit 1", attempts=1, daily_attempts=2) == ["agent-failed"] * 2
 

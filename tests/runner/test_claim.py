@@ -88,11 +88,11 @@ async def test_attempt_reports_all_that_the_bot_its_runner_or_its_agent_has_coun
 
 
 @pytest.mark.parametrize(("of_mend", "dollars"), [(None, 5), (1, 3.5)])
-async def test_restarted_runner_finds_what_the_agent_its_trial_and_its_mend_have_used(harness, of_mend, dollars):
+async def test_restarted_runner_finds_what_the_agent_its_probe_and_its_mend_have_used(harness, of_mend, dollars):
     claim = harness.claim(seconds_left=60, dollars_left=4)
     run_agent(claim, 7, 2)
-    claim.trial_progress.alive = 1
-    claim.trial_progress.dollars = 0.5
+    claim.probe_progress.alive = 1
+    claim.probe_progress.dollars = 0.5
     mend = claim.begin_mending(LaunchJob(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, 3, of_mend)

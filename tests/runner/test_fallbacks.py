@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
 from bot.runner.agents.launch import list_secret_values
 from bot.runner.agents.profiles import load_profile
-from bot.runner.blame.probe import TRIAL_FILE_NAME
+from bot.runner.blame.probe import PROBE_FILE_NAME
 from bot.runner.fallbacks import FallbackRequests
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
@@ -109,7 +109,7 @@ async def test_runner_says_once_that_the_bot_refuses_its_fallback_and_goes_on_wi
 
 
 QUOTA = "echo top > top.txt; echo 'Error: quota exceeded' >&2; exit 1"
-IDLE = f"case $PWD in *trial*) echo ok > {TRIAL_FILE_NAME};; *) echo 'It is too hard.' > \"$0/summary.md\";; esac"
+IDLE = f"case $PWD in *trial*) echo ok > {PROBE_FILE_NAME};; *) echo 'It is too hard.' > \"$0/summary.md\";; esac"
 
 
 @pytest.mark.anyio

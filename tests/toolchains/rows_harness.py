@@ -149,7 +149,7 @@ class Workbench:
         return move.variables
 
     def try_moves(self, targets: Sequence[MoveTarget], tree: Path | None = None) -> ProjectFiles:
-        """Move the pins in a scratch checkout, set it up and test it, as a trial does. Return its files."""
+        """Move the pins in a scratch checkout, set it up and test it, as a rehearsal does. Return its files."""
         tree = tree or self.check_out()
         for name in {target.sibling_name for target in targets} - {""}:
             self.copy_sibling(name, tree)

@@ -140,7 +140,7 @@ def commit_crate(bench, name, version, *dependencies, code=""):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("built", "released"), [("1.0.0", "1.1.0"), ("2.0.0", "2.0.0")])
-def test_releases_of_a_diamond_move_together_with_the_versions_of_their_trial(bench, built, released):
+def test_releases_of_a_diamond_move_together_with_the_versions_of_their_rehearsal(bench, built, released):
     for name in ("shared", "other"):
         publish(bench, name, "1.0.0")
     publish(bench, "middle", "1.0.0", 'lib = "=1.0.0"')
@@ -233,7 +233,7 @@ def test_pin_that_was_tried_but_is_kept_stays_at_its_version(bench):
 
 
 @pytest.mark.long
-def test_trial_fails_if_another_crate_keeps_the_copy_from_the_registry(bench):
+def test_rehearsal_fails_if_another_crate_keeps_the_copy_from_the_registry(bench):
     publish(bench, "middle", "1.0.0", 'lib = "1"')
     seed_app(bench, "true", 'middle = "1"')
     commit_crate(bench, "lib", "2.0.0")

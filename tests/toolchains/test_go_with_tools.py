@@ -142,7 +142,7 @@ def test_module_in_a_subfolder_that_another_library_newly_requires_is_tried_and_
 
 
 @pytest.mark.long
-def test_trial_of_a_commit_asks_no_proxy_for_another_private_module(bench):
+def test_rehearsal_of_a_commit_asks_no_proxy_for_another_private_module(bench):
     divide = MODULE.replace("/lib", "/divide")
     needed = bench.commit("divide", {"go.mod": format_module(divide), "divide.go": DIVIDE})
     bench.kit.run(bench.locate("divide"), "git", "tag", "v1.0.0", needed)

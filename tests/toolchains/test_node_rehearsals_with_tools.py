@@ -1,4 +1,4 @@
-"""Trials of npm's and pnpm's pins, and the real moves that follow them, with the real tools."""
+"""Rehearsals of npm's and pnpm's pins, and the real moves that follow them, with the real tools."""
 
 import json
 import shutil
@@ -55,7 +55,7 @@ def write_builds(bench, tree, targets):
             archive.write_bytes(pack_files("package", files))
 
 
-def run_trial(bench, targets):
+def run_rehearsal(bench, targets):
     """Move the pins, and test the result in another folder. Nothing of that stays, not even in a cache."""
     tree = bench.check_out()
     write_builds(bench, tree, targets)
@@ -74,7 +74,7 @@ def clear_caches(bench):
 
 
 def move_as_tried(bench, targets, tried):
-    """Make the real move after another release. Return the other packages that it changes, as the trial did."""
+    """Make the real move after another release. Return the other packages that it changes, as the rehearsal did."""
     publish(bench, "added", "1.5.0")
     original = bench.read_files(bench.locate("app"))
     packages = [target.pin.package for target in targets]
@@ -112,7 +112,7 @@ def test_git_pins_move_together_and_keep_the_tried_versions(bench, is_diamond, f
     dependencies |= {"other": address("other", "main")} | (old_lib if is_diamond else {})
     seed_app(bench, USES_BOTH if is_diamond else USES_HALF.format("middle"), dependencies=dependencies)
     commit_package(bench, "other", "// later")
-    tried = run_trial(bench, change_libraries("tried"))
+    tried = run_rehearsal(bench, change_libraries("tried"))
     drop_commit(bench, "lib")
     drop_commit(bench, "middle")
 
@@ -125,7 +125,7 @@ def test_indirect_pin_follows_its_branch_although_its_requirer_stays(bench):
     seed_app(bench, USES_HALF.format("middle"), dependencies={"middle": "^1.0.0"})
     targets = bench.list_targets(commit_package(bench, "lib", HALF), follows_branch=True)
 
-    assert move_as_tried(bench, targets, run_trial(bench, targets)) == set()
+    assert move_as_tried(bench, targets, run_rehearsal(bench, targets)) == set()
 
 
 @pytest.mark.parametrize(
@@ -143,7 +143,7 @@ def test_local_build_reaches_each_dependent_and_the_release_takes_its_place(benc
     seed_app(bench, USES_BOTH if specifier else USES_HALF.format("middle"), dependencies=dependencies)
     publish(bench, "middle", "1.5.0")
     commit_package(bench, "lib", HALF, version, **NEEDS_ADDED)
-    tried = run_trial(bench, bench.list_targets(""))
+    tried = run_rehearsal(bench, bench.list_targets(""))
     publish(bench, "lib", "1.1.0", HALF, **NEEDS_ADDED)
 
     assert move_as_tried(bench, bench.list_targets("1.1.0"), tried) == {"added@1.0.0"}
@@ -165,7 +165,7 @@ def test_chain_of_local_builds_crosses_a_major_version_and_keeps_a_nested_packag
     publish(bench, "added", "1.2.0")
     commit_package(bench, "lib", HALF, "2.0.0")
     commit_package(bench, "middle", REEXPORT, "1.1.0", dependencies={"lib": "^2.0.0", "added": "^1.0.0"})
-    tried = run_trial(bench, bench.list_targets("") + bench.list_targets("", "middle"))
+    tried = run_rehearsal(bench, bench.list_targets("") + bench.list_targets("", "middle"))
     bench.kit.release(bench.locate("lib"))
     bench.kit.release(bench.locate("middle"))
 
@@ -187,7 +187,7 @@ def test_branch_and_version_move_together_and_another_branch_stays(bench):
         commit = commit_package(bench, "middle", f"{REEXPORT}// {note}", dependencies={"lib": "^1.1.0"})
         return bench.list_targets(commit, "middle", follows_branch=True)
 
-    tried = run_trial(bench, change_middle("tried") + bench.list_targets(""))
+    tried = run_rehearsal(bench, change_middle("tried") + bench.list_targets(""))
     drop_commit(bench, "middle")
     bench.kit.release(bench.locate("lib"))
 
@@ -207,7 +207,7 @@ def test_local_build_of_an_indirect_package_is_installed_without_a_lock_file(ben
     [pin] = get_toolchain(middle.pin.toolchain).find_required_pins(middle.library.files, "", library)
     build = replace(middle, pin=replace(pin, is_indirect=True), library=library, target="", sibling_name="lib")
 
-    run_trial(bench, [middle, build])
+    run_rehearsal(bench, [middle, build])
 
 
 @pytest.mark.parametrize("is_own_peer", [False, True])
@@ -219,7 +219,7 @@ def test_local_build_fails_if_a_peer_does_not_fit(bench, is_own_peer):
     commit_package(bench, "lib", HALF, "2.0.0", peerDependencies={"plugin": "^2.0.0"} if is_own_peer else {})
 
     with pytest.raises(AssertionError, match=r"ERESOLVE|PEER_DEP_ISSUES"):
-        run_trial(bench, bench.list_targets(""))
+        run_rehearsal(bench, bench.list_targets(""))
 
 
 def test_local_build_fails_if_no_dependent_accepts_its_version(bench):
@@ -228,7 +228,7 @@ def test_local_build_fails_if_no_dependent_accepts_its_version(bench):
     commit_package(bench, "lib", HALF, "2.0.0")
 
     with pytest.raises(AssertionError, match="no package that needs it accepts 2"):
-        run_trial(bench, bench.list_targets(""))
+        run_rehearsal(bench, bench.list_targets(""))
 
 
 def test_local_build_of_a_member_reaches_a_member_and_runs_its_install_script(bench):
@@ -246,7 +246,7 @@ def test_local_build_of_a_member_reaches_a_member_and_runs_its_install_script(be
         "core/index.js": f"require('fs').writeFileSync('built.js', {json.dumps(HALF)});",
     }
     bench.commit("lib", {"package.json": format_manifest("root", workspaces=["core"]), **member})
-    tried = run_trial(bench, bench.list_targets(""))
+    tried = run_rehearsal(bench, bench.list_targets(""))
     bench.kit.release(bench.locate("lib") / "core")
     publish(bench, "@acme/core", "1.2.0")
 
@@ -266,7 +266,7 @@ def test_library_from_git_is_still_built_after_its_move(bench, folder):
     seed_app(bench, USES_HALF.format("lib"), files, dependencies={"lib": old})
     targets = bench.list_targets(commit_built_library(bench, folder, HALF))
 
-    assert move_as_tried(bench, targets, run_trial(bench, targets)) == set()
+    assert move_as_tried(bench, targets, run_rehearsal(bench, targets)) == set()
 
 
 @pytest.mark.parametrize("bench", [PnpmKit], indirect=True)
@@ -286,7 +286,7 @@ def test_pnpm_fetches_a_commit_that_github_lacks_with_git(bench):
     bench.kit.environment |= dict.fromkeys(proxies, bench.kit.registry.url) | {"NO_PROXY": "127.0.0.1"}
     commit = commit_built_library(bench, ".", HALF)
 
-    tried = run_trial(bench, bench.list_targets(commit, is_published=False))
+    tried = run_rehearsal(bench, bench.list_targets(commit, is_published=False))
 
     [package] = get_toolchain("pnpm").list_packages("pnpm-lock.yaml", tried.texts["pnpm-lock.yaml"])
     assert (package.version, package.source) == (commit, "git github.com/acme/lib")
@@ -300,7 +300,7 @@ def test_library_brings_a_release_of_the_last_day(bench, settings):
     publish(bench, "young", "1.0.0")
     targets = bench.list_targets(commit_package(bench, "lib", HALF, dependencies={"young": "^1.0.0"}))
 
-    assert move_as_tried(bench, targets, run_trial(bench, targets)) == {"young@1.0.0"}
+    assert move_as_tried(bench, targets, run_rehearsal(bench, targets)) == {"young@1.0.0"}
 
 
 @pytest.mark.parametrize("version", ["1.0.0", "1.1.0"])
@@ -322,5 +322,5 @@ def test_library_from_git_is_built_against_the_local_build_of_its_own_library(be
 
     bench.run_moves(middle, [replace(build, pin=pin)], {}, commits_builds=True)
 
-    tried = run_trial(bench, [build, *bench.list_targets(bench.commit("middle", {}), "middle")])
+    tried = run_rehearsal(bench, [build, *bench.list_targets(bench.commit("middle", {}), "middle")])
     assert "ecos-builds" not in str(tried.texts)

@@ -207,7 +207,7 @@ MOVES = {
 
 
 def is_accepted(row, after, packages=("lib",)):
-    """Return whether ``after`` has only the move, and the changes of packages that its trial has shown."""
+    """Return whether ``after`` has only the move, and the changes of packages that its rehearsal has shown."""
     before, tried = map(build_files, MOVES[row])
     unseen = list_package_changes(before, build_files(after)) - list_package_changes(before, tried)
     is_as_tried = all(change.package in packages and not change.has_new_source for change in unseen)

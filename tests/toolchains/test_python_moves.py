@@ -1,4 +1,4 @@
-"""Trials and moves of Python pins, with real uv, ``uv pip`` and pip."""
+"""Rehearsals and moves of Python pins, with real uv, ``uv pip`` and pip."""
 
 import shutil
 
@@ -29,7 +29,7 @@ def move_and_test(projects, target, **options):
     return read_files(projects.app)
 
 
-def discard_trial(projects):
+def discard_rehearsal(projects):
     projects.check(("git", "checkout", "--", "."))
     for folder in (".venv", LINKS_FOLDER):
         shutil.rmtree(projects.app / folder, ignore_errors=True)
@@ -55,27 +55,27 @@ def list_other_changes(before, after):
 
 @with_each_installer
 @pytest.mark.parametrize("version", ["1.1.0", "1.0.0", "0.0.0"])
-def test_trial_takes_the_build_whatever_its_version_and_leaves_it_in_no_cache(projects, version):
+def test_rehearsal_takes_the_build_whatever_its_version_and_leaves_it_in_no_cache(projects, version):
     projects.kit.release_package("acme-numbers", "1.2.0")
     add_half(projects, version)
 
     move_and_test(projects, "")
 
-    discard_trial(projects)
+    discard_rehearsal(projects)
     assert "cannot import name 'half'" in projects.run(*projects.kit.setup, *projects.kit.test).stdout
 
 
 @with_kits(UvKit, UvPipKit)
-def test_second_trial_at_the_same_path_takes_the_newer_build(projects):
+def test_second_rehearsal_at_the_same_path_takes_the_newer_build(projects):
     tried = move_and_test(projects, "")
-    discard_trial(projects)
+    discard_rehearsal(projects)
     add_half(projects, "1.0.0")
 
     move_and_test(projects, "", tried_locks=tried.texts)
 
 
 @with_each_installer
-def test_trial_takes_the_build_where_only_another_package_requires_it(projects):
+def test_rehearsal_takes_the_build_where_only_another_package_requires_it(projects):
     projects.kit.release_package("acme-middle", "1.0", ["acme-numbers>=1"])
     write_files(projects.app, {"unused-constraints.txt": "acme-numbers"})
     require(projects, "acme-middle")
@@ -86,7 +86,7 @@ def test_trial_takes_the_build_where_only_another_package_requires_it(projects):
 
 @with_each_installer
 @pytest.mark.parametrize("bound", ["library", "dependency", "python"])
-def test_trial_fails_with_a_bound_that_only_the_installer_can_check(projects, bound, monkeypatch):
+def test_rehearsal_fails_with_a_bound_that_only_the_installer_can_check(projects, bound, monkeypatch):
     for version in ("1.0", "2.0"):
         projects.kit.release_package("acme-base", version)
     require(projects, "acme-numbers>=1,<2", "acme-base<2")
@@ -126,7 +126,7 @@ def test_real_move_keeps_the_tried_versions_and_renews_the_exported_file(project
     kit.release_package("acme-kept", "2.0")
     scratch = add_half(projects, dependencies=["acme-new"])
     tried = move_and_test(projects, scratch if ref else "")
-    discard_trial(projects)
+    discard_rehearsal(projects)
     kit.release_package("acme-new", "2.0")
     kit.release(projects.library)
     kit.run(projects.library, "git", "reset", "--soft", "v1")
@@ -155,7 +155,7 @@ def test_pin_that_was_tried_but_is_kept_has_its_old_version(projects, kept):
     write_files(projects.library, projects.kit.library_change)
     commit = commit_again(projects, base)
     tried = move_and_test(projects, "", base=commit)
-    discard_trial(projects)
+    discard_rehearsal(projects)
     projects.kit.release(projects.library)
 
     targets = {"target": None, "base": commit} if kept == "release" else {"target": "1.1.0"}
@@ -217,7 +217,7 @@ def test_member_of_a_workspace_with_its_own_index_gets_the_build_and_the_release
     )
     add_half(projects)
     tried = move_and_test(projects, "")
-    discard_trial(projects)
+    discard_rehearsal(projects)
     projects.kit.release(projects.library)
 
     move_and_test(projects, "1.1.0", tried_locks=tried.texts)

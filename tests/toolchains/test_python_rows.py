@@ -250,7 +250,7 @@ NEW_LOCK = format_lock(
 
 
 def is_lock_accepted(after, before=OLD_LOCK, tried=NEW_LOCK):
-    """Judge as the guard does, which lets only the version and the hashes of the library differ from the trial."""
+    """Judge as the guard does, which lets only the version and the hashes of the library differ from the rehearsal."""
     old, new, shown = (build_files({"uv.lock": text}) for text in (before, after, tried))
     made, announced = (
         {change.source if change.package == "my-lib" else change for change in list_package_changes(old, files)}
@@ -305,13 +305,13 @@ def test_guard_refuses_a_lock_file_that_changes_more(what):
 
 
 @pytest.mark.parametrize("what", ["a hash", "a replaced wheel", "a wheel of another package", "a new git source"])
-def test_guard_refuses_what_a_review_cannot_show_even_if_the_trial_had_it(what):
+def test_guard_refuses_what_a_review_cannot_show_even_if_the_rehearsal_had_it(what):
     lock = NEW_LOCK.replace(*SPOILED[what])
 
     assert not is_lock_accepted(lock, tried=lock)
 
 
-def test_guard_accepts_another_wheel_only_if_the_trial_had_it():
+def test_guard_accepts_another_wheel_only_if_the_rehearsal_had_it():
     lock = NEW_LOCK.replace('other5" }', 'other5" }, { url = "https://files.example.test/other-5-cp315-none-any.whl" }')
 
     assert is_lock_accepted(lock, tried=lock)

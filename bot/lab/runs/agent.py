@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 MARKER = re.compile(r"^(?:<{7} |={7}$|>{7} ).*\n", re.MULTILINE)
 HEARTBEAT_S = 0.5
-TRIAL = "ecos-trial.txt"
+PROBE_FILE = "ecos-trial.txt"
 """The file that the runner's trivial task asks for. That task takes no step of a script."""
 OUTAGE = "gateway-is-down"
 """While FOLDER has this file, each agent fails. One that starts then takes no step of a script."""
@@ -37,8 +37,8 @@ def work(scripts: Path, prompt: str) -> int:
     item = os.environ["ECOS_ITEM"]
     if (scripts / OUTAGE).exists():
         return _fail_without_model(scripts, item)
-    if TRIAL in prompt:
-        Path(TRIAL).write_text("ok", "utf-8")
+    if PROBE_FILE in prompt:
+        Path(PROBE_FILE).write_text("ok", "utf-8")
         return 0
     step = _begin(folder_of(scripts, item), prompt)
     for path, text in _texts():

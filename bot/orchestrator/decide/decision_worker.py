@@ -2,7 +2,7 @@
 
 Causes that concern one item are decided in the order of the log, and so are the late commands of one
 repository. Other causes do not wait for them. An exception while gathering, in a rule, or when the decision
-is folded on trial parks its cause: only an entry that is in the log may stop the replica.
+is folded on a scratch branch parks its cause: only an entry that is in the log may stop the replica.
 """
 
 from collections import deque
@@ -274,7 +274,7 @@ class DecisionWorker:
             return await self._park(cause, f"superseded {waiting.superseded} times")
         try:
             decided = make_decision(cause, progress.inbound, gathered, context.state, context.now)
-            # folded on trial first: what cannot be folded must not reach the log
+            # folded on a scratch branch first: what cannot be folded must not reach the log
             written_keys = evolve.predict_written_keys(context.state, decided) if decided else frozenset()
             proposal = context.payload_cache.encode(decided, cause, gathered.texts) if decided else None
         except Exception as error:  # noqa: BLE001 as above

@@ -193,7 +193,7 @@ class AgentStage:
         did_work = self._is_answer_of_model(agent_exit)
         if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=True):
             return fault
-        if reads_like_outage(words) and not self._is_in_asked_form(agent_exit):  # It was over before the trial.
+        if reads_like_outage(words) and not self._is_in_asked_form(agent_exit):  # It was over before the probe.
             result = AttemptResult(AgentAttemptEnding.NO_CHANGE, "the agent answered with an error message")
             must_ask = self._has_had_its_chances
             self._files.update_attempt(before="", was_idle=True)

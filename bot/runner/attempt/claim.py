@@ -63,7 +63,7 @@ class AttemptClaim:
         self.activity = "preparing"
         """What the attempt is doing now, as the table of slots shows it."""
         self.progress = supervise.ProgramProgress(self._on_agent_started)
-        self.trial_progress = supervise.ProgramProgress()
+        self.probe_progress = supervise.ProgramProgress()
         """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
         self.transcript = TranscriptSender(parts, job)
         self.is_publishing = False
@@ -88,7 +88,7 @@ class AttemptClaim:
         is charged.
         """
         agent_seconds = max(self.progress.alive, 0.001 if self._has_agent_started else 0)
-        return self._seconds_before + agent_seconds + self.trial_progress.alive
+        return self._seconds_before + agent_seconds + self.probe_progress.alive
 
     @property
     def dollars_spent(self) -> float | None:
@@ -98,7 +98,7 @@ class AttemptClaim:
         spent = self.progress.dollars
         if spent is None:
             return None
-        return spent + (self._dollars_before or 0) + (self.trial_progress.dollars or 0)
+        return spent + (self._dollars_before or 0) + (self.probe_progress.dollars or 0)
 
     @property
     def has_allowance(self) -> bool:
@@ -268,8 +268,8 @@ class AttemptClaim:
         self._seconds_before = self.seconds_used
         self._dollars_before = self.dollars_spent
         self._has_agent_started = False
-        self.trial_progress.alive = 0
-        self.trial_progress.dollars = None
+        self.probe_progress.alive = 0
+        self.probe_progress.dollars = None
         self.progress = supervise.ProgramProgress(self._on_agent_started)
         self.begin_stage("judge", _MENDING)
         minutes = None if self._seconds_left is None else self._seconds_left / 60

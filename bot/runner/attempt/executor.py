@@ -23,7 +23,7 @@ from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.script_stage import ScriptStage
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.failure_judge import FailureJudge
-from bot.runner.blame.probe import prepare_trial
+from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson, PlanBranchConflict, PullClosed
@@ -86,7 +86,7 @@ class AttemptExecutor:
         self.claim = AttemptClaim(parts, slot, job, resize)
         self._parts = parts
         self._files = parts.folder.get_issue_files(job.item)
-        self._blame = FailureJudge(parts, job, self.claim.trial_progress)
+        self._blame = FailureJudge(parts, job, self.claim.probe_progress)
         self._tester = WorkTester(parts, self.claim, self._blame)
         self._branch_lock = PlanBranchLock(self.claim)
         self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
@@ -182,7 +182,7 @@ class AttemptExecutor:
         try:
             workspace = await self._parts.get_workspace(job)
             await supervise.end_leftover_processes(self._build_launch_job(workspace))
-            await supervise.end_leftover_processes(prepare_trial(self._build_launch_job(workspace)))
+            await supervise.end_leftover_processes(prepare_probe(self._build_launch_job(workspace)))
             await self._judge.clean_up_interrupted_review(workspace)
             if was_judging:
                 self.claim.stage = saved.stage

@@ -7,7 +7,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.pins.rehearsal import PinTrialRun, TrialFailed, TrialInterrupted
+from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
 from bot.runner.result import AttemptResult
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
@@ -31,10 +31,10 @@ async def try_repaired_pins(
     target = CheckoutTarget(name_test_checkout(job.number), workspace.branch, commit, base)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
     try:
-        await PinTrialRun(judge, commit).try_all_moves()
-    except TrialInterrupted as error:
+        await PinRehearsalRun(judge, commit).try_all_moves()
+    except RehearsalInterrupted as error:
         raise SiblingsUnavailable(str(error)) from None
-    except TrialFailed as failure:
+    except RehearsalFailed as failure:
         advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.stand_ins))
         detail = "the project fails once its pins have moved"
         return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, f"{failure.evidence}\n\n{advice}")

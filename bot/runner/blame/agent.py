@@ -15,10 +15,10 @@ from bot.runner.git.program import Git
 from bot.runner_api.runs import MAX_ATTEMPTS_GIVEN_BACK
 from bot.system.files import replace_file
 
-FAILURES_PER_TRIAL = 8
-"""After a failed trial, this many more failures of the same kind are blamed on the profile without a new trial."""
+FAILURES_PER_PROBE = 8
+"""After a failed probe, this many more failures of the same kind are blamed on the profile without a new probe."""
 
-TrialRunner = Callable[[str], Awaitable[FailureSignature | None]]
+ProbeRunner = Callable[[str], Awaitable[FailureSignature | None]]
 """A function that gives the agent the trivial task in the name of an issue. It returns ``None`` on success."""
 
 
@@ -38,13 +38,13 @@ class _FailureHistory:
     failed: list[FailedAttempt] = field(default_factory=list)
     """The attempts that failed since the agent last worked."""
     outage: FailedAttempt | None = None
-    """The attempt after which the trial failed in the same way, which shows that the profile does not work."""
+    """The attempt after which the probe failed in the same way, which shows that the profile does not work."""
     excused: int = 0
-    """The number of failures that were blamed on ``outage`` since that trial."""
+    """The number of failures that were blamed on ``outage`` since that probe."""
     hard: list[FailedAttempt] = field(default_factory=list)
-    """The failures that count against their issue although the trial fails in the same way.
+    """The failures that count against their issue although the probe fails in the same way.
 
-    The agent works on other issues, so it merely does not understand the trial.
+    The agent works on other issues, so it merely does not understand the probe.
     """
 
     def list_similar_failures(self, failure: FailureSignature) -> list[FailedAttempt]:
@@ -63,7 +63,7 @@ class _FailureHistory:
 class AgentFailures:
     """Tracks the recent agent failures of one profile in a file, and decides whether the profile is to blame.
 
-    Its methods raise OSError, and whatever ``trial`` raises.
+    Its methods raise OSError, and whatever ``probe`` raises.
     """
 
     def __init__(self, file: Path, git: Git) -> None:
@@ -75,13 +75,13 @@ class AgentFailures:
         return self._read_history().outage
 
     async def blame_profile(
-        self, attempt: FailedAttempt, trial: TrialRunner | None, *, did_work: bool, is_decisive: bool
+        self, attempt: FailedAttempt, probe: ProbeRunner | None, *, did_work: bool, is_decisive: bool
     ) -> list[int]:
         """Record a failed attempt, and return the tokens of the attempts that failed because of the profile.
 
         The list is empty if ``attempt`` counts against its issue. ``is_decisive`` means that if the attempt
-        counts, a hold or a push follows that no later trial could take back. ``trial`` is ``None`` if none
-        may run. A known outage then stands, and any other failure counts until a later trial gives it back.
+        counts, a hold or a push follows that no later probe could take back. ``probe`` is ``None`` if none
+        may run. A known outage then stands, and any other failure counts until a later probe gives it back.
         """
         async with self._edit_history() as history:
             if history.is_fault_of_issue(attempt):
@@ -89,13 +89,13 @@ class AgentFailures:
             history.failed = [*history.failed, attempt][-MAX_ATTEMPTS_GIVEN_BACK:]
             similar_tokens = [past.token for past in history.list_similar_failures(attempt.failure)]
             is_known_outage = history.outage and is_same_error(history.outage.failure, attempt.failure)
-            if is_known_outage and (trial is None or history.excused < FAILURES_PER_TRIAL):
+            if is_known_outage and (probe is None or history.excused < FAILURES_PER_PROBE):
                 history.excused += 1
                 return similar_tokens
             is_repeated = not did_work and len(similar_tokens) > 1
-            if trial is None or not (is_decisive or is_repeated):
+            if probe is None or not (is_decisive or is_repeated):
                 return []
-            failure = await trial(attempt.item)
+            failure = await probe(attempt.item)
             if failure is None:
                 history.forget_failures()
                 return []
@@ -105,7 +105,7 @@ class AgentFailures:
             history.excused = 0
             return similar_tokens
 
-    async def record_success(self, item: str, outage: FailedAttempt | None, trial: TrialRunner | None) -> None:
+    async def record_success(self, item: str, outage: FailedAttempt | None, probe: ProbeRunner | None) -> None:
         """Record that the agent has finished work on ``item``, which clears the profile's recent failures.
 
         ``outage`` is the outage that was known when that agent started.
@@ -115,9 +115,9 @@ class AgentFailures:
         async with self._edit_history() as history:
             if history.outage != outage:
                 return  # The outage began while this agent ran.
-            if trial and outage and outage.item != item:
-                # The agent works now. If the trial still fails, it has shown nothing about the profile.
-                failure = await trial(outage.item)
+            if probe and outage and outage.item != item:
+                # The agent works now. If the probe still fails, it has shown nothing about the profile.
+                failure = await probe(outage.item)
                 if failure and is_same_error(failure, outage.failure):
                     issue_faults = history.hard + history.list_similar_failures(outage.failure)
                     history.hard = issue_faults[-MAX_ATTEMPTS_GIVEN_BACK:]
@@ -127,7 +127,7 @@ class AgentFailures:
     async def _edit_history(self) -> AsyncIterator[_FailureHistory]:
         """Lock the history file, yield its content, and save the changes afterwards.
 
-        Other slots wait meanwhile, so that one trial answers for all of them.
+        Other slots wait meanwhile, so that one probe answers for all of them.
         """
         async with self._git.hold_lock(self._file.with_suffix(".lock")):
             history = self._read_history()

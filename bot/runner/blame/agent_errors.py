@@ -69,7 +69,7 @@ def reads_like_outage(words: str) -> bool:
 
 
 def has_ended_well(ending: supervise.ProgramEnding, job: launch.LaunchJob, *, is_answer_of_model: bool) -> bool:
-    """Return whether an agent has finished, as far as can be told without a trial.
+    """Return whether an agent has finished, as far as can be told without a probe.
 
     Some agents exit normally in an outage. Their last lines then speak of a network or a service.
     """

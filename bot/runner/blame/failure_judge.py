@@ -16,7 +16,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
-from bot.runner.blame.probe import prepare_trial, run_trial
+from bot.runner.blame.probe import prepare_probe, run_probe
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
@@ -35,14 +35,14 @@ class FailureJudge:
     Each method returns the attempt's result if the work is not to blame, and otherwise ``None``.
     """
 
-    def __init__(self, parts: RunnerParts, job: RunnerJob, trial_progress: supervise.ProgramProgress) -> None:
+    def __init__(self, parts: RunnerParts, job: RunnerJob, probe_progress: supervise.ProgramProgress) -> None:
         self._parts = parts
         self._job = job
         self._log = parts.folder.get_issue_files(job.item).log
         file = parts.folder.get_failures_path(parts.profile.name)
         self._failures = AgentFailures(file, parts.workspaces.git)
         self._known_outage = self._failures.find_outage()
-        self._trial_progress = trial_progress
+        self._probe_progress = probe_progress
 
     async def judge_agent(
         self, job: launch.LaunchJob, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
@@ -52,27 +52,27 @@ class FailureJudge:
         Call this after each run of the agent. ``job`` has what is left of the attempt's time and money.
         """
         item = self._job.item
-        trial = partial(self._run_trial, job) if self._may_run_trial(job) else None
+        probe = partial(self._run_probe, job) if self._may_run_probe(job) else None
         if did_work and ending.kind == "exited":
-            await self._failures.record_success(item, self._known_outage, trial)
+            await self._failures.record_success(item, self._known_outage, probe)
             return None
         attempt = FailedAttempt(item, self._job.token, build_agent_failure_signature(ending, job))
-        tokens = await self._failures.blame_profile(attempt, trial, did_work=did_work, is_decisive=is_decisive)
+        tokens = await self._failures.blame_profile(attempt, probe, did_work=did_work, is_decisive=is_decisive)
         if not tokens:
             return None
         detail = f"{ending.detail}, and does no better on a trivial task, so this uses up no attempt"
         return AttemptResult(AgentAttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
-    def _may_run_trial(self, job: launch.LaunchJob) -> bool:
-        """Return whether ``job`` has time and money left for a trial, and this is not the day's last attempt."""
+    def _may_run_probe(self, job: launch.LaunchJob) -> bool:
+        """Return whether ``job`` has time and money left for a probe, and this is not the day's last attempt."""
         is_spent = any(remainder is not None and remainder <= 0 for remainder in (job.minutes, job.dollars))
         return not (is_spent or self._job.is_last_today)
 
-    async def _run_trial(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
+    async def _run_probe(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
         """Give the agent the trivial task, and return its failure, or ``None`` if it passes."""
         add_to_log(job.log, "=== a trivial task, to see whether the agent can work at all")
-        trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})
-        return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
+        probe = replace(prepare_probe(job), variables={**job.variables, "ECOS_ITEM": item})
+        return await run_probe(probe, self._parts.workspaces.git, self._probe_progress)
 
     async def judge_set_up(
         self, workspace: Workspace, failure: SetUpFailure, files: ProjectFiles

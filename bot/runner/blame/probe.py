@@ -12,39 +12,39 @@ from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree
 from bot.system.private_files import make_private_folder
 
-TRIAL_FILE_NAME = "ecos-trial.txt"
-TRIAL_PROMPT = f"""\
+PROBE_FILE_NAME = "ecos-trial.txt"
+PROBE_PROMPT = f"""\
 # Your task: a trial
 
-This only checks that you can work. Create the file `{TRIAL_FILE_NAME}` in the current folder, \
+This only checks that you can work. Create the file `{PROBE_FILE_NAME}` in the current folder, \
 with the single word "ok".
 Do nothing else, and then exit.
 """
-TRIAL_MINUTES = 10
-"""The time that the trial may take, in addition to the time for which the profile lets an agent stay silent."""
+PROBE_MINUTES = 10
+"""The time that the probe may take, in addition to the time for which the profile lets an agent stay silent."""
 _README = "README.md"
 _README_TEXT = b"A scratch repository.\n"
 _AUTHOR_SETTINGS = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
 @dataclass(frozen=True, slots=True)
-class TrialOutcome:
+class ProbeOutcome:
     """How the agent ended the trivial task, and whether it changed any file."""
 
     ended: supervise.ProgramEnding
     has_changes: bool
 
 
-def prepare_trial(job: launch.LaunchJob) -> launch.LaunchJob:
-    """Return ``job`` with folders of its own, so that the trial touches nothing of the issue's work."""
+def prepare_probe(job: launch.LaunchJob) -> launch.LaunchJob:
+    """Return ``job`` with folders of its own, so that the probe touches nothing of the issue's work."""
     folder = job.folder / "trial"
-    max_minutes = TRIAL_MINUTES + job.profile.silence / 60
+    max_minutes = PROBE_MINUTES + job.profile.silence / 60
     minutes = max_minutes if job.minutes is None else min(job.minutes, max_minutes)
     return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=(), failed_output=None)
 
 
-async def run_trial(job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress) -> FailureSignature | None:
-    """Run the trivial task with a job from :func:`prepare_trial`, and return how the agent failed.
+async def run_probe(job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress) -> FailureSignature | None:
+    """Run the trivial task with a job from :func:`prepare_probe`, and return how the agent failed.
 
     The result is ``None`` if the agent changed anything, however it ended.
     """
@@ -52,22 +52,22 @@ async def run_trial(job: launch.LaunchJob, git: Git, progress: supervise.Program
     return None if outcome.has_changes else build_agent_failure_signature(outcome.ended, job)
 
 
-async def does_trial_fail_alike(
+async def does_probe_fail_alike(
     job: launch.LaunchJob, ending: supervise.ProgramEnding, git: Git, progress: supervise.ProgramProgress
 ) -> bool:
     """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
-    failure = await run_trial(prepare_trial(job), git, progress)
+    failure = await run_probe(prepare_probe(job), git, progress)
     return bool(failure and is_same_error(failure, build_agent_failure_signature(ending, job)))
 
 
 async def run_in_scratch_repository(
     job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress
-) -> TrialOutcome:
+) -> ProbeOutcome:
     """Create the scratch repository anew, and run the agent there with the trivial task."""
     await supervise.end_leftover_processes(job)
     await _create_scratch_repository(job, git)
-    ending = await supervise.run_agent(job, TRIAL_PROMPT, progress)
-    return TrialOutcome(ending, await asyncio.to_thread(_has_changes, job.workspace))
+    ending = await supervise.run_agent(job, PROBE_PROMPT, progress)
+    return ProbeOutcome(ending, await asyncio.to_thread(_has_changes, job.workspace))
 
 
 async def _create_scratch_repository(job: launch.LaunchJob, git: Git) -> None:

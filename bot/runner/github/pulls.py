@@ -192,7 +192,7 @@ class PullRequestClient:
         """Return the commit that the merge, squash or rebase of ``pull`` left on its base, or "" if there is none."""
         if pull not in self._merge_commits:
             shown = await self._fetch_pull(pull)
-            # For an open pull request, GitHub names a trial merge there.
+            # For an open pull request, GitHub names a test merge there.
             if not (shown and shown.merged_at and shown.merge_commit_sha):
                 return ""
             self._merge_commits[pull] = shown.merge_commit_sha

@@ -44,7 +44,7 @@ class HeadMerger:
             sibling,
             commit=await self.merge_heads(base),
             is_unmerged=bool(numbers),
-            is_trial_merge=bool(numbers),
+            is_scratch_merge=bool(numbers),
             pull_numbers=tuple(sorted({*sibling.pull_numbers, *numbers})),
         )
 

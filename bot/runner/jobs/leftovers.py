@@ -25,7 +25,7 @@ async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environme
     """End what runs for the job that had ``files``, and remove its scratch folder. Call this with their lock."""
     # The loop of jobs must stay quick to import.
     from bot.runner.agents import launch, supervise  # noqa: PLC0415
-    from bot.runner.blame.probe import prepare_trial  # noqa: PLC0415
+    from bot.runner.blame.probe import prepare_probe  # noqa: PLC0415
 
     folder = files.scratch
     job = launch.LaunchJob(
@@ -39,6 +39,6 @@ async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environme
     )
     with suppress(launch.CannotStart, OSError):  # The next job with these files tries again.
         await supervise.end_leftover_processes(job)
-        await supervise.end_leftover_processes(prepare_trial(job))
+        await supervise.end_leftover_processes(prepare_probe(job))
         await asyncio.to_thread(remove_tree, folder)
     remove_file(files.job_mark)

@@ -80,7 +80,7 @@ async def fetch_git_dependencies(
     return GitDependencies(host, frozenset(named), served)
 
 
-async def serve_trial_merge(
+async def serve_scratch_merge(
     parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling, *, as_default_branch: bool = False
 ) -> GitDependencies:
     """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub may lack. Raises Outage.

@@ -35,7 +35,7 @@ class Sibling(Copy):
     """Whether ``commit`` is on a plan's branch, and not on the default branch."""
     pull_numbers: tuple[int, ...]
     """The repository's pull requests that the work builds on."""
-    is_trial_merge: bool = False
+    is_scratch_merge: bool = False
     """Whether ``commit`` may be a merge of published commits that only this machine has."""
     stand_ins: tuple[int, ...] = ()
     """The ids of the libraries whose pins its own open pull request has yet to move."""
@@ -126,8 +126,8 @@ class SiblingFetcher:
         commit = await clone.fetch_tip(remote, branch)
         if not commit:
             return None
-        is_trial_merge = bool(branch) and self._merges_bases
-        if is_trial_merge:
+        is_scratch_merge = bool(branch) and self._merges_bases
+        if is_scratch_merge:
             tip = await clone.fetch_tip(remote, "")
             base = BaseCommit(sibling.repository, remote, remote.default_branch, tip)
             commit = await try_merge(self._parts.workspaces, base, [commit]) or commit
@@ -139,7 +139,7 @@ class SiblingFetcher:
             remote=remote,
             is_unmerged=bool(branch),
             pull_numbers=sibling.pull_requests,
-            is_trial_merge=is_trial_merge,
+            is_scratch_merge=is_scratch_merge,
             stand_ins=sibling.stand_ins,
         )
 

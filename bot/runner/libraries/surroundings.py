@@ -11,7 +11,7 @@ from bot.runner.git.served import ServedCopy
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import find_unreadable_dependency
-from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_trial_merge
+from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
 from bot.runner.parts import RunnerParts
@@ -33,9 +33,9 @@ class Surroundings:
     """The digest of the set-up and test commands that the profile has for the commit's repository."""
     has_wrapper: bool = False
     local_builds: Sequence[PinnedSibling] = ()
-    """The siblings that a fresh checkout gets built but not linked, since a trial moves pins to these builds."""
+    """The siblings that a fresh checkout gets built but not linked, since a rehearsal moves pins to these builds."""
     move_variables: Mapping[str, str] = field(default_factory=dict)
-    """The variables with which the set-up finds what a trial has moved the pins to."""
+    """The variables with which the set-up finds what a rehearsal has moved the pins to."""
     move_files: Mapping[str, bytes] = field(default_factory=dict)
     """The files that this move has left in ``MOVE_FOLDER``, by their path from the working tree."""
     move_tree: Path | None = None
@@ -156,8 +156,8 @@ async def gather_surroundings(
         libraries = ((row.sibling.remote, row.library.files) for row in stand_ins)
         dependencies = await fetch_git_dependencies(parts, repository, [(remote, files), *libraries])
         for sibling in {row.sibling.name: row.sibling for row in stand_ins}.values():
-            if sibling.is_trial_merge:
-                dependencies = await serve_trial_merge(parts, dependencies, sibling)
+            if sibling.is_scratch_merge:
+                dependencies = await serve_scratch_merge(parts, dependencies, sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
     digest = parts.profile.digest_commands_for(repository)

@@ -139,4 +139,4 @@ async def _add_commit(sibling: Sibling, scratch: str) -> Sibling:
     variables = {f"GIT_{role}_{key}": value for role in ("AUTHOR", "COMMITTER") for key, value in identity.items()}
     git = clone.git.in_folder(clone.path, **variables)
     commit = await git("commit-tree", "--no-gpg-sign", "-p", sibling.commit, "-m", "Move pins", f"{scratch}^{{tree}}")
-    return replace(sibling, commit=commit.strip(), is_trial_merge=True)
+    return replace(sibling, commit=commit.strip(), is_scratch_merge=True)

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import PinKind
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
-from bot.runner.libraries.private import fetch_git_dependencies, serve_trial_merge
+from bot.runner.libraries.private import fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import PinnedSibling
 from bot.runner.libraries.surroundings import Surroundings
@@ -97,7 +97,7 @@ async def gather_for_goals(
     dependencies = await fetch_git_dependencies(parts, reader, [(base.remote, files), *libraries])
     for goal in goals:
         if goal.pin.kind is PinKind.COMMIT:
-            dependencies = await serve_trial_merge(parts, dependencies, goal.pinned.sibling, as_default_branch=True)
+            dependencies = await serve_scratch_merge(parts, dependencies, goal.pinned.sibling, as_default_branch=True)
     return Surroundings(
         files=files,
         siblings=siblings,

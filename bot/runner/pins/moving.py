@@ -55,7 +55,7 @@ class PinMover:
     head: CheckoutTarget
     surroundings: Surroundings
     lock_patch: str = ""
-    """The changes to lock files with which a trial has passed."""
+    """The changes to lock files with which a rehearsal has passed."""
     only_edits: bool = False
     """Whether to leave the lock files outdated, since only the project's users read the result."""
     commits_builds: bool = False
@@ -177,7 +177,7 @@ class PinMover:
             )
         elif await find_guarded_changes(self._git, result.commit, diff):
             problem = "it has changed a workflow or a local action"
-        elif all(goal.is_published for goal in result.moved):  # Only a trial has others, with local addresses.
+        elif all(goal.is_published for goal in result.moved):  # Only a rehearsal has others, with local addresses.
             rules = PublishRules(parts.gather_secrets(), parts.profile.allow)
             findings = await check_changes(self._git, {self.head.commit: diff}, {}, rules)
             problem = describe_findings(findings, rules.secrets)

@@ -1,18 +1,18 @@
 """Tries the moves of a pull request's pins with the real installer, before anything is merged. Nothing is pushed.
 
-Each trial repeats the moves of its libraries, so it needs nothing that an earlier job left on one machine.
+Each rehearsal repeats the moves of its libraries, so it needs nothing that an earlier job left on one machine.
 """
 
 import re
 from dataclasses import dataclass, replace
 
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.scratch_merge import try_merge
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.combination import Combination, CombinationBuilder
-from bot.runner.pins.findings import describe_trial
+from bot.runner.pins.findings import describe_rehearsal
 from bot.runner.pins.lock_patches import build_lock_patch
 from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.baselines import Baseline
@@ -31,7 +31,7 @@ _OUTAGE_PATTERN = re.compile(
 )
 
 
-class TrialFailed(Exception):
+class RehearsalFailed(Exception):
     """The moved pins cannot be installed, or fail the tests. ``names`` are the failed commands or tests."""
 
     def __init__(self, names: list[str], evidence: str) -> None:
@@ -40,8 +40,8 @@ class TrialFailed(Exception):
         self.evidence = evidence
 
 
-class TrialInterrupted(Exception):
-    """A command of the trial has failed for a reason that no change of the work would mend."""
+class RehearsalInterrupted(Exception):
+    """A command of the rehearsal has failed for a reason that no change of the work would mend."""
 
 
 def is_outage(output: str) -> bool:
@@ -50,26 +50,26 @@ def is_outage(output: str) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class PinTrialRun:
-    """One trial. Its methods raise TrialFailed, TrialInterrupted, Outage, OSError and CannotStart."""
+class PinRehearsalRun:
+    """One rehearsal. Its methods raise RehearsalFailed, RehearsalInterrupted, Outage, OSError and CannotStart."""
 
     judge: CommitJudge
     """The judge that has accepted the work, merged into its base, with stand-ins."""
     head: str
     """The commit on which the real move will be made."""
     earlier: LockPatches = LockPatches()
-    """Those of the last trial, so that a new one shows the same packages if it can."""
+    """Those of the last rehearsal, so that a new one shows the same packages if it can."""
     keeps_pins: bool = False
     """Whether a person has asked to merge without the pins that need them."""
     awaits_pins: bool = False
     """Whether a person has asked to wait for them. What would change without them must not stop that merge."""
 
-    async def run(self) -> tuple[PinTrial, LockPatches]:
+    async def run(self) -> tuple[PinRehearsal, LockPatches]:
         """Try it with all pins moved. If some need a person, also try it with those as they are."""
         builder = self._make_builder(keeps_unreleased=False)
         try:
             moved = await self._try_combination(builder, self.earlier.all_moved)
-        except TrialFailed:
+        except RehearsalFailed:
             # A library that has kept its own pin by now may exclude the new version.
             kept = await self._try_old_pins() if self.keeps_pins else None
             if kept is None:
@@ -77,10 +77,12 @@ class PinTrialRun:
             moved = kept
         else:
             kept = await self._try_old_pins() if builder.needs_person else None
-        trial = await describe_trial(self.judge.tester.parts, builder.head, moved, None if self.awaits_pins else kept)
+        rehearsal = await describe_rehearsal(
+            self.judge.tester.parts, builder.head, moved, None if self.awaits_pins else kept
+        )
         if kept or builder.needs_person:
-            trial = replace(trial, do_old_pins_pass=kept is not None)
-        return trial, LockPatches(await self._build_patch(moved), await self._build_patch(kept) if kept else "")
+            rehearsal = replace(rehearsal, do_old_pins_pass=kept is not None)
+        return rehearsal, LockPatches(await self._build_patch(moved), await self._build_patch(kept) if kept else "")
 
     async def try_all_moves(self) -> None:
         await self._try_combination(self._make_builder(keeps_unreleased=False), "")
@@ -89,7 +91,7 @@ class PinTrialRun:
         add_to_log(self.judge.tester.log, "=== once more with the old pins that need a person. This may fail.")
         try:
             return await self._try_combination(self._make_builder(keeps_unreleased=True), self.earlier.some_kept)
-        except TrialFailed:
+        except RehearsalFailed:
             return None
 
     def _make_builder(self, *, keeps_unreleased: bool) -> CombinationBuilder:
@@ -106,9 +108,9 @@ class PinTrialRun:
                 await self._test(move.commit, move.surroundings)
         except PinCommandFailed as failure:
             if failure.is_timed_out:
-                raise TrialInterrupted(f"`{failure.command}` has run out of time") from None
+                raise RehearsalInterrupted(f"`{failure.command}` has run out of time") from None
             if builder.current_repository != builder.head.base.repository and not builder.keeps_unreleased:
-                raise TrialInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
+                raise RehearsalInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
             raise self._blame_command(failure.command, failure.output) from None
         except BuildFailed as error:
             raise self._blame_command(error.failure.label, error.failure.output) from None
@@ -121,7 +123,7 @@ class PinTrialRun:
         if merged is None:
             reason = f"The moved pins have a conflict with {base.branch}, which must be merged in first."
             add_to_log(judge.tester.log, reason)
-            raise TrialFailed(["git merge"], reason)
+            raise RehearsalFailed(["git merge"], reason)
         judgement = await replace(
             judge,
             target=replace(judge.target, commit=merged),
@@ -132,7 +134,7 @@ class PinTrialRun:
         if failure := judgement.run.set_up_failure:
             raise self._blame_command(failure.label, failure.output)
         if new_failures := judgement.comparison.new_failures:
-            raise TrialFailed(judgement.name_new_failures(), describe_new_failures(new_failures))
+            raise RehearsalFailed(judgement.name_new_failures(), describe_new_failures(new_failures))
 
     async def _prepare_work_with_stand_ins(self) -> Baseline:
         judge = self.judge
@@ -140,8 +142,8 @@ class PinTrialRun:
 
     def _blame_command(self, command: str, output: str) -> Exception:
         if is_outage(output) or self.judge.surroundings.find_unreadable_dependency(output):
-            return TrialInterrupted(f"`{command}` cannot get its packages now")
-        return TrialFailed([command], f"$ {command}\n{output}") if command else TrialFailed([], output)
+            return RehearsalInterrupted(f"`{command}` cannot get its packages now")
+        return RehearsalFailed([command], f"$ {command}\n{output}") if command else RehearsalFailed([], output)
 
     async def _build_patch(self, combination: Combination) -> str:
         parts = self.judge.tester.parts

@@ -168,7 +168,7 @@ class PlanCheckout:
             name=clone.record.name,
             commit=target.commit,
             is_unmerged=bool(target.heads),
-            is_trial_merge=target.is_combined,
+            is_scratch_merge=target.is_combined,
             pull_numbers=tuple(sorted({*sibling.pull_numbers, *target.heads})),
         )
 

@@ -12,7 +12,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.blame import probe as trial
+from bot.runner.blame import probe
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.pulls import PullRequestClient
@@ -60,13 +60,13 @@ async def check_agent(
         dollars=profile.limits.get("dollars"),
     )
     job.clone.mkdir()
-    job = trial.prepare_trial(job)
+    job = probe.prepare_probe(job)
     progress = supervise.ProgramProgress()
     try:
         program = job.resolve_program(job.build_agent_command())[0]
         if profile.script:
             return [ProfileFinding("program", "ok", program)]
-        outcome = await trial.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
+        outcome = await probe.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
         return [ProfileFinding("program", "failed", str(error))]
     findings = [ProfileFinding("program", "ok", program)]
@@ -88,9 +88,9 @@ async def check_agent(
 
 
 def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileFinding:
-    if (job.workspace / trial.TRIAL_FILE_NAME).is_file():
-        return ProfileFinding("tools", "ok", f"the agent created {trial.TRIAL_FILE_NAME}")
-    detail = f"the agent did not create {trial.TRIAL_FILE_NAME}. Choose a model that can call tools, and allow edits."
+    if (job.workspace / probe.PROBE_FILE_NAME).is_file():
+        return ProfileFinding("tools", "ok", f"the agent created {probe.PROBE_FILE_NAME}")
+    detail = f"the agent did not create {probe.PROBE_FILE_NAME}. Choose a model that can call tools, and allow edits."
     return ProfileFinding("tools", "failed", detail, last_lines)
 
 

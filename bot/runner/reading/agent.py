@@ -9,7 +9,7 @@ from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.cost_estimate import estimate_cost
-from bot.runner.blame.probe import does_trial_fail_alike
+from bot.runner.blame.probe import does_probe_fail_alike
 from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree
@@ -97,7 +97,7 @@ class ReadingAgent:
         if ending.kind == "looped":  # It has reached its model, so a trivial task would show nothing.
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
         is_cost_assumed = progress.dollars is None and job.dollars is not None
-        if is_cost_assumed and await self._does_trial_fail_alike(job, ending):
+        if is_cost_assumed and await self._does_probe_fail_alike(job, ending):
             progress.dollars = 0  # It did not reach its model.
             detail = f"{ending.detail}, and does no better on a trivial task"
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=detail)
@@ -105,12 +105,12 @@ class ReadingAgent:
             return result
         return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
 
-    async def _does_trial_fail_alike(self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding) -> bool:
+    async def _does_probe_fail_alike(self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding) -> bool:
         """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
         if (job := self._allot_next_run(launch_job)) is None:
             return False
         with self._count_run(job) as progress:
-            if not await does_trial_fail_alike(job, ending, self._git, progress):
+            if not await does_probe_fail_alike(job, ending, self._git, progress):
                 return False
         progress.dollars = progress.dollars or 0
         return True

@@ -4,11 +4,12 @@
 """
 
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -81,6 +82,8 @@ class MergedFiles:
 class MergeTest:
     """One test of what the merge of a pull request would give."""
 
+    STORED_NAMES = MappingProxyType({"rehearsal": "trial"})
+
     outcome: MergeTestOutcome
     files: tuple[MergedFiles, ...]
     """The files of the pull request's own repository, and then those of its siblings."""
@@ -94,10 +97,10 @@ class MergeTest:
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the order of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
-    trial: PinTrial | None = None
-    """The trial of its pins, if the tests have passed with stand-ins. An older runner makes none."""
+    rehearsal: PinRehearsal | None = None
+    """The rehearsal of its pins, if the tests have passed with stand-ins. An older runner makes none."""
     tried_locks: TextId | None = None
-    """The trial's changes to lock files, from which the real move starts."""
+    """The rehearsal's changes to lock files, from which the real move starts."""
     remote_agent: str = ""
     """The agent whose token has reported ``tried_locks``. It is empty for the operator's own runner."""
 

@@ -2,10 +2,11 @@
 
 from collections.abc import Mapping
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
@@ -66,11 +67,11 @@ class MergeCause(StrEnum):
     """The test could not run, which is a wait. With a ``gap`` it could not compare, which is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
-    # A group gives out no trial while it has an older member, so none has to read the next two.
+    # A group gives out no rehearsal while it has an older member, so none has to read the next two.
     PINS_FAILED = "pins-failed"
-    """The trial of its pins has failed."""
+    """The rehearsal of its pins has failed."""
     PINS_CHANGED = "pins-changed"
-    """A new trial of its pins has found something that the request's list did not show."""
+    """A new rehearsal of its pins has found something that the request's list did not show."""
     BRANCH_UNREAD = "branch-unread"
     """ecos has yet to read it. If a rate limit delays that, the note's only name is the time at which that ends."""
     WORK_REMOVED = "work-removed"
@@ -202,6 +203,8 @@ class LibraryPin:
 class PinnedPull:
     """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
 
+    STORED_NAMES = MappingProxyType({"rehearsal": "trial"})
+
     pull: IssueId
     head: str
     """The head commit that the requester could see."""
@@ -226,8 +229,8 @@ class PinnedPull:
     """The commit that the merge left on ``base``."""
     dependents: tuple[IssueId, ...] = ()
     """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
-    trial: PinTrial | None = None
-    """The trial of its pins that the requester was shown. The request covers these changes of packages."""
+    rehearsal: PinRehearsal | None = None
+    """The rehearsal of its pins that the requester was shown. The request covers these changes of packages."""
     awaits_pins: bool = False
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
     outside_users: tuple[OutsideUser, ...] = ()

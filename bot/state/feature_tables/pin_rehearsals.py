@@ -1,29 +1,31 @@
-"""Says which trial of its pins counts for a pull request, and whether another is due.
+"""Says which rehearsal of its pins counts for a pull request, and whether another is due.
 
-A trial is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
+A rehearsal is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
 """
 
 from bot.basics.vocabulary import IssueId, ItemState, PinStage
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins, list_unmoved_pins
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
 from bot.state.model import State
 
-_STAGES_WITH_TRIAL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)
+_STAGES_WITH_REHEARSAL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)
 MAX_FAILURES_PER_HEADS = 2
-"""A repair may find nothing to change. The trial then gets a second chance, and after that waits for a request."""
+"""A repair may find nothing to change. The rehearsal then gets a second chance, and after that waits for a request."""
 
 
-def find_last_trial(pull: IssueId, head: str, state: State) -> PinTrial | None:
-    """Return the newest trial of the pins that ``head`` has yet to move. A failure counts only for its own commits."""
+def find_last_rehearsal(pull: IssueId, head: str, state: State) -> PinRehearsal | None:
+    """Return the newest rehearsal of the pins that ``head`` has yet to move. A failure counts only for its
+    own commits.
+    """
     if not list_unmoved_pins(pull, head, state):
         return None
     current = _list_current_tests(pull, head, state)
     for test in reversed(list_finished_tests(pull, state)):
-        if test.trial and (test in current or not test.trial.has_failed):
-            return test.trial
+        if test.rehearsal and (test in current or not test.rehearsal.has_failed):
+            return test.rehearsal
     return None
 
 
@@ -34,10 +36,10 @@ def list_tried_heads(pull: IssueId, head: str, state: State) -> tuple[tuple[Issu
     return (*((other, state.head_commits.get(other, "")) for other in unmerged), (pull, head))
 
 
-def is_trial_due(pull: IssueId, state: State) -> bool:
-    """Return whether the newest commits of ``pull`` and of its libraries lack a trial. A request orders its own."""
+def is_rehearsal_due(pull: IssueId, state: State) -> bool:
+    """Return whether the newest commits of ``pull`` and of its libraries lack a rehearsal. A request orders its own."""
     head = state.head_commits.get(pull, "")
-    if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_TRIAL or is_awaiting_merge(pull, state):
+    if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_REHEARSAL or is_awaiting_merge(pull, state):
         return False
     if get_pull_tests(pull, state).results[-1].only_in_workspace:
         return False
@@ -49,16 +51,18 @@ def is_trial_due(pull: IssueId, state: State) -> bool:
 
 
 def awaits_repair_of_pins(pull: IssueId, head: str, state: State) -> bool:
-    """Return whether the trial of ``head`` has failed, and its repair has not ended."""
-    trial = find_last_trial(pull, head, state)
-    return trial is not None and trial.has_failed and _awaits_retest(pull, state)
+    """Return whether the rehearsal of ``head`` has failed, and its repair has not ended."""
+    rehearsal = find_last_rehearsal(pull, head, state)
+    return rehearsal is not None and rehearsal.has_failed and _awaits_retest(pull, state)
 
 
 def has_failed_with_pins(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` awaits a repair, and its last trial or the real move of its pins has failed."""
-    trials = [test.trial for test in list_finished_tests(pull, state) if test.trial]
+    """Return whether ``pull`` awaits a repair, and its last rehearsal or the real move of its pins has failed."""
+    rehearsals = [test.rehearsal for test in list_finished_tests(pull, state) if test.rehearsal]
     has_move_failed = find_pin_stage(pull, state.head_commits.get(pull, ""), state) is PinStage.FAILS
-    return _awaits_retest(pull, state) and (has_move_failed or any(trial.has_failed for trial in trials[-1:]))
+    return _awaits_retest(pull, state) and (
+        has_move_failed or any(rehearsal.has_failed for rehearsal in rehearsals[-1:])
+    )
 
 
 def _awaits_retest(pull: IssueId, state: State) -> bool:

@@ -201,21 +201,21 @@ def predict_written_keys(state: State, payload: Decided | Done | Failed | Repeat
     """
     if isinstance(payload, Decided) and not (payload.facts or payload.actions):
         return frozenset()
-    trial_branch = state.create_branch()
-    trial_branch.versions = Map()  # afterwards it contains only what this entry wrote
+    scratch_branch = state.create_branch()
+    scratch_branch.versions = Map()  # afterwards it contains only what this entry wrote
     index = Index(state.applied_index + 1)
     match payload:
         case Decided():
-            _apply_facts_and_actions(trial_branch, payload, index)
+            _apply_facts_and_actions(scratch_branch, payload, index)
         case Done():
-            outbox.finish_action(trial_branch, payload, index, payload.at or trial_branch.recorded_at)
+            outbox.finish_action(scratch_branch, payload, index, payload.at or scratch_branch.recorded_at)
         case Failed():
-            outbox.record_failure(trial_branch, payload, index, payload.at or trial_branch.recorded_at)
+            outbox.record_failure(scratch_branch, payload, index, payload.at or scratch_branch.recorded_at)
         case RepeatedWriteChecked():
-            outbox.settle_action(trial_branch, payload, index)
+            outbox.settle_action(scratch_branch, payload, index)
         case _:
             assert_never(payload)
-    return frozenset(trial_branch.versions)
+    return frozenset(scratch_branch.versions)
 
 
 def _apply_decision(branch: State, decided: Decided | PartialDecision[Any], index: Index) -> None:

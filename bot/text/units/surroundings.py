@@ -80,7 +80,7 @@ def _classify_unit(unit: Unit, layout: PlanLayout, later_work_count: int, *, is_
     is_step = is_ordered and not (head and head.place.is_heading)
     is_study = is_ordered and is_first and is_opening_study(title, details)
     is_large = layout.count_filled_lines(unit.lines) > MAX_LINES_OF_ATTACHED_CHANGE
-    # One piece of work, such as the manual, may follow a short trial of the result.
+    # One piece of work, such as the manual, may follow a short test of the result.
     is_at_end = later_work_count <= (0 if is_large or is_first else 1)
     is_closing = is_ordered and is_at_end and is_closing_check(title, details)
     only_looks = not is_large and do_tasks_only_look(title, tasks)

@@ -15,7 +15,7 @@ from itertools import count
 from pathlib import Path
 
 TICK_S, TICK_DOLLARS, TICKS = 0.1, 0.01, 15
-TRIAL_FILE_NAME = "ecos-trial.txt"
+PROBE_FILE_NAME = "ecos-trial.txt"
 """The file of the runner's trivial task. It is written in a scratch folder, so it is no work that could be lost."""
 
 
@@ -47,8 +47,8 @@ def main() -> None:
         shared = Path("shared.txt")
         before = shared.read_text("utf-8") if shared.exists() else ""
         shared.write_text(re.sub(r"(?m)^[<=>]{7}.*\n", "", before) + f"{name}\n", "utf-8")
-    if TRIAL_FILE_NAME in prompt:
-        Path(TRIAL_FILE_NAME).write_text("ok", "utf-8")
+    if PROBE_FILE_NAME in prompt:
+        Path(PROBE_FILE_NAME).write_text("ok", "utf-8")
     else:
         text = f"{name} BROKEN" if "HOPELESS" in prompt else name
         write_and_record_file(f"{name}.txt", text, commit=True)

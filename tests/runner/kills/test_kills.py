@@ -44,14 +44,14 @@ LIMITS = {
     "reviews": USUAL | {"open_pull_requests": 5},
     "day": USUAL | {"minutes": 0.25, "daily_attempts": 12, "daily_minutes": 1.5},
 }
-TRIALS = [("group", "usual"), ("single", "money"), ("polling", "day"), ("group", "reviews")]
-TRIALS += [("polling", "usual"), ("group", "money"), ("single", "day"), ("polling", "money")]
+PROBES = [("group", "usual"), ("single", "money"), ("polling", "day"), ("group", "reviews")]
+PROBES += [("polling", "usual"), ("group", "money"), ("single", "day"), ("polling", "money")]
 SEEDS = range(int(os.environ.get("KILL_SEEDS", "4")))
 VICTIMS = ["runner"] * 5 + ["agent"] * 3 + ["leader"] * 2
 
 
 @dataclass
-class Trial:
+class Probe:
     """One test run with random kills, in which two runners share a machine and each is restarted when it ends."""
 
     lab: Lab
@@ -138,7 +138,7 @@ async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:
 
 
 def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
-    """Open the trial's issues. Return those that an agent can finish, and those on which only a limit stops
+    """Open the probe's issues. Return those that an agent can finish, and those on which only a limit stops
     the work.
     """
     endless = [lab.open("api", "A HOPELESS one")]
@@ -154,32 +154,32 @@ def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:
 @pytest.mark.long
 @pytest.mark.parametrize("seed", SEEDS)
 async def test_random_kills_lose_no_work_leak_no_process_and_exceed_no_limit(tmp_path: Path, seed: int) -> None:
-    bots, kind = TRIALS[seed % len(TRIALS)]
+    bots, kind = PROBES[seed % len(PROBES)]
     journal, limits = tmp_path / "agents.jsonl", LIMITS[kind]
     journal.touch()
     async with run_lab(tmp_path, variant=BOTS[bots]) as lab, AsyncExitStack() as stack:
         command = [sys.executable, "-I", "-S", agent.__file__, str(journal), "{dollars}"]
         lab.profiles[PROFILE] |= {"command": command}
         await set_limits(lab, limits)
-        trial = Trial(lab, journal, lab.stage.bot.kill)
+        probe = Probe(lab, journal, lab.stage.bot.kill)
         if bots != "polling":
             processes = await stack.enter_async_context(run_bots_in_processes(lab))
-            trial.kill_leader, trial.faults = processes.kill_leader, processes.faults
+            probe.kill_leader, probe.faults = processes.kill_leader, processes.faults
         items, endless = open_issues(lab, kind)
         lab.person.merges = kind != "reviews"
-        await trial.run(Random(seed))
-        await trial.wait(lambda: not find_processes_in_folder(tmp_path / "runner"), 20)
+        await probe.run(Random(seed))
+        await probe.wait(lambda: not find_processes_in_folder(tmp_path / "runner"), 20)
 
         starts = read_agent_processes(journal)
-        endings = Counter(event["ending"] for event in trial.events if event.get("ending"))
+        endings = Counter(event["ending"] for event in probe.events if event.get("ending"))
         merged = [item for item in items if lab.is_closed(item)]
-        print(bots, kind, dict(trial.kills), dict(endings), len(starts), "starts", merged)
-        assert trial.faults + lab.faults() == []
+        print(bots, kind, dict(probe.kills), dict(endings), len(starts), "starts", merged)
+        assert probe.faults + lab.faults() == []
         assert find_processes_in_folder(tmp_path / "runner") == {}
         assert [*find_limit_violations(starts, limits)] == []
         assert [*find_lost_work(lab, starts, tmp_path / "runner/work")] == []
         assert not lab.is_closed(endless[0])
-        assert min(trial.kills["runner"], trial.kills["leader"]) > 0
+        assert min(probe.kills["runner"], probe.kills["leader"]) > 0
         if kind == "usual":
             assert merged == items
         if kind == "reviews":

@@ -43,7 +43,7 @@ def add_dependency_from_own_index(plan):
 
 
 @pytest.mark.long
-async def test_trial_fails_and_the_pin_stays_even_if_the_library_is_merged_by_hand(tmp_path):
+async def test_rehearsal_fails_and_the_pin_stays_even_if_the_library_is_merged_by_hand(tmp_path):
     async with open_pinned_plan(tmp_path, UvGitKit) as plan:
         add_dependency_from_own_index(plan)
 

@@ -55,7 +55,7 @@ async def test_move_that_cannot_be_resolved_holds_the_library_until_an_agent_has
 
 
 @pytest.mark.long
-async def test_registry_that_is_down_during_the_trial_starts_no_agent(plan):
+async def test_registry_that_is_down_during_the_rehearsal_starts_no_agent(plan):
     plan.machine.configure(pin=(("sh", "-c", "echo Connection refused; exit 1"),))
 
     assert await plan.run_once() == ["pull-request", "pull-request"]

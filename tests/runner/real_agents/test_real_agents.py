@@ -18,7 +18,7 @@ from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
-from bot.runner.blame import probe as trial
+from bot.runner.blame import probe
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
@@ -96,7 +96,7 @@ async def check_profile(machine, gateway, profile, variables=()):
     """Do what ``ecos run check`` does, with further ``variables`` in the user's shell, and return the findings."""
     scratch = machine.lab.folder / "check"
     scratch.mkdir()
-    gateway.file = scratch / "trial/work" / trial.TRIAL_FILE_NAME
+    gateway.file = scratch / "trial/work" / probe.PROBE_FILE_NAME
     return await check_agent(profile, {**machine.parts.environment, **dict(variables)}, scratch)
 
 
@@ -177,7 +177,7 @@ async def test_agent_check_names_the_tool_if_a_subagent_waits_for_a_permission(m
     set_up_agent(machine, agent, curious_gateway.url)
     environment = {**machine.parts.profile.environment, f"{agent.upper()}_PERMISSION": '{"task": "allow"}'}
     profile = replace(machine.parts.profile, environment=environment, silence=SILENCE_SECONDS)
-    curious_gateway.task = trial.TRIAL_FILE_NAME
+    curious_gateway.task = probe.PROBE_FILE_NAME
     curious_gateway.steps = [step for step in TOOLS_BY_AGENT[agent].steps if step.tool_name == "task"]
 
     findings = await check_profile(machine, curious_gateway, profile)

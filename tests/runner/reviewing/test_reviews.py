@@ -92,9 +92,9 @@ async def test_author_gets_no_round_once_the_review_has_used_up_the_money(work):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("trial", "least", "most"), [("touch done", 1, 2), ("exit 3", 0.5, 0.5)])
-async def test_mend_without_a_cost_is_charged_like_the_first_run_unless_no_model_answers(work, trial, least, most):
-    work.script([STUB, "exit 3", trial], [HONEST])
+@pytest.mark.parametrize(("probe", "least", "most"), [("touch done", 1, 2), ("exit 3", 0.5, 0.5)])
+async def test_mend_without_a_cost_is_charged_like_the_first_run_unless_no_model_answers(work, probe, least, most):
+    work.script([STUB, "exit 3", probe], [HONEST])
     await work.publish(dollars=2)
     assert least <= (await work.fetch_run()).dollars <= most
 

@@ -136,7 +136,7 @@ class ScriptedAttempt:
         repository.parts.pulls.was_closed_unmerged = returning(value=True)
         monkeypatch.setattr(supervise, "run_agent", self.run_agent)
         monkeypatch.setattr(supervise, "end_leftover_processes", returning(None))
-        monkeypatch.setattr(failure_judge, "run_trial", returning(None))
+        monkeypatch.setattr(failure_judge, "run_probe", returning(None))
         monkeypatch.setattr(ReviewJob, "run", self.review)
         monkeypatch.setattr(judge, "open_or_update_pull", returning(PullRequest(2, "open")))
         monkeypatch.setattr(work_tests, "read_uncovered_folders", self.read_uncovered_folders)

@@ -176,7 +176,7 @@ async def test_agent_that_exits_normally_in_an_outage_has_not_finished_the_work(
 async def test_agent_whose_profile_is_blamed_has_not_finished_the_work(attempt, monkeypatch):
     await attempt.run("work crashed")
     with monkeypatch.context() as outage:
-        outage.setattr(failure_judge, "run_trial", returning(FailureSignature("the agent has exited", ())))
+        outage.setattr(failure_judge, "run_probe", returning(FailureSignature("the agent has exited", ())))
         blamed = await attempt.run("- exited Sorry, nobody is at home.", token=11, is_last=True)
     attempt.output = "--- the agent: coder\nBad Gateway"
 

@@ -48,7 +48,7 @@ async def test_silent_agent_is_free_only_if_it_did_nothing_and_fails_a_trivial_t
         return build_agent_failure_signature(supervise.ProgramEnding("silent", "the agent has silent", ""), job)
 
     start_agents(attempt, monkeypatch, reported)
-    monkeypatch.setattr(failure_judge, "run_trial", fall_silent if is_outage else returning(None))
+    monkeypatch.setattr(failure_judge, "run_probe", fall_silent if is_outage else returning(None))
 
     result = await attempt.run(f"{work} silent", dollars_left=5, is_last=True)
 
@@ -63,7 +63,7 @@ async def test_silent_mend_is_charged_like_the_first_run_unless_it_fails_a_trivi
     repository.configure(reviewer_profile=AgentLaunchProfile("judge"))
     attempt.reviews = ["a finding"]
     start_agents(attempt, monkeypatch, 1, None)
-    monkeypatch.setattr(mending, "does_trial_fail_alike", returning(is_outage))
+    monkeypatch.setattr(mending, "does_probe_fail_alike", returning(is_outage))
 
     await attempt.run("work", "- silent", dollars_left=5)
 

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import PinKind, PinStage
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PathProblem
@@ -15,7 +15,7 @@ from bot.runner.jobs import head_merger
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.jobs.pull_head import fetch_pull_head
 from bot.runner.libraries.stand_ins import PinnedSibling
-from bot.runner.pins import rehearsal as trial
+from bot.runner.pins import rehearsal
 from bot.runner.pins.combination import Combination, CombinationBuilder
 from bot.runner.pins.merged_libraries import OutdatedPin
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
@@ -169,16 +169,16 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
         return None if scene.get("has_conflict") else commits[0]
 
     monkeypatch.setattr(CombinationBuilder, "build", build)
-    monkeypatch.setattr(trial, "try_merge", try_merge)
-    monkeypatch.setattr(trial, "describe_trial", returning(PinTrial()))
-    monkeypatch.setattr(trial, "build_lock_patch", returning(""))
+    monkeypatch.setattr(rehearsal, "try_merge", try_merge)
+    monkeypatch.setattr(rehearsal, "describe_rehearsal", returning(PinRehearsal()))
+    monkeypatch.setattr(rehearsal, "build_lock_patch", returning(""))
     repository.runs = runs
     repository.add_library()
 
     report = await run_merge_test(session, monkeypatch, has_unmoved_pins=True, keeps_pins="keeps_pins" in scene)
 
-    expected = PinTrial(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
-    assert (report.outcome, report.trial, session.pushes) == (outcome, None if outcome == "fault" else expected, [])
+    expected = PinRehearsal(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
+    assert (report.outcome, report.rehearsal, session.pushes) == (outcome, None if outcome == "fault" else expected, [])
 
 
 async def test_remembered_failure_of_the_base_excuses_no_merge(session, repository, monkeypatch, tmp_path):

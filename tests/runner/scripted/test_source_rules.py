@@ -60,7 +60,7 @@ async def test_check_fails_if_a_link_with_only_the_sources_of_the_pins_does(
 @pytest.mark.parametrize(
     ("keeps_unreleased", "lacks_release", "is_refused"), [(False, True, True), (True, False, True), (True, True, False)]
 )
-async def test_trial_moves_no_pin_that_would_lose_a_source(
+async def test_probe_moves_no_pin_that_would_lose_a_source(
     tester, monkeypatch, *, keeps_unreleased, lacks_release, is_refused
 ):
     async def refuse_each_library(tester, target, surroundings, pinned):

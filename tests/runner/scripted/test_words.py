@@ -83,7 +83,7 @@ async def test_restarted_runner_delivers_the_reply_without_an_agent(attempt):
 
 
 async def test_outage_that_is_told_as_an_answer_is_the_fault_of_the_profile(attempt, monkeypatch):
-    monkeypatch.setattr(failure_judge, "run_trial", returning(FailureSignature("the agent has exited", ())))
+    monkeypatch.setattr(failure_judge, "run_probe", returning(FailureSignature("the agent has exited", ())))
     attempt.workspace.begin_at("tip")
 
     await attempt.run("- exited Sorry, nobody is at home.", **REMARK)
@@ -92,7 +92,7 @@ async def test_outage_that_is_told_as_an_answer_is_the_fault_of_the_profile(atte
 
 
 @pytest.mark.parametrize(("words", "ending"), [("It keeps the order.", "replied"), ("502 Bad Gateway", "asked")])
-async def test_error_of_a_gateway_that_is_back_for_the_trial_settles_no_remark(attempt, words, ending):
+async def test_error_of_a_gateway_that_is_back_for_the_probe_settles_no_remark(attempt, words, ending):
     attempt.workspace.begin_at("tip")
 
     first = await attempt.run("- exited API Error: Connection refused", **REMARK)
@@ -112,7 +112,7 @@ async def test_error_of_a_gateway_that_is_back_for_the_trial_settles_no_remark(a
         ("The error is raised on purpose: a gateway answers 502 then.", False),
     ],
 )
-def test_reply_in_the_asked_form_costs_a_trial_only_if_it_begins_like_an_error(words, is_doubted):
+def test_reply_in_the_asked_form_costs_a_probe_only_if_it_begins_like_an_error(words, is_doubted):
     assert may_be_outage(words, is_in_asked_form=True) is is_doubted
 
 

@@ -28,7 +28,7 @@ class TurnCause(StrEnum):
     """Only the tests must run again, and more commits are about to come."""
     FIRST_AHEAD = "first-ahead"
     """The same change is being tried in another repository first."""
-    PIN_TRIAL = "pin-trial"
+    PIN_REHEARSAL = "pin-trial"
     """A runner tries to move the pins of the pull request. A failure would give it back to an agent."""
     CHECKS_PENDING = "checks-pending"
     """An agent's new commit lacks results of CI. A failure would give it back to an agent."""
@@ -129,7 +129,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
     TurnCause.FIRST_AHEAD: Mover.RUNNER,
-    TurnCause.PIN_TRIAL: Mover.RUNNER,
+    TurnCause.PIN_REHEARSAL: Mover.RUNNER,
     TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,
     TurnCause.CATCHING_UP: Mover.TIME,

@@ -46,7 +46,7 @@ from bot.state.feature_tables.job_waits import JOB_WAITS, find_untaken_job
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.pin_rehearsals import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, list_repair_causes
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -279,7 +279,7 @@ def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: La
     else:
         text = _describe_item_entry(entry, audience, language)
         reviewed = (entry.pulls or (entry.item,)) if entry.rule is NeedKind.REVIEW else ()
-        if untried := [pull for pull in reviewed if is_trial_due(pull, state)]:
+        if untried := [pull for pull in reviewed if is_rehearsal_due(pull, state)]:
             text = texts.untried(text=text, name=_name_items(untried, audience, language))
     if entry.item is None:
         text = leave_to_operator(text, audience, language)

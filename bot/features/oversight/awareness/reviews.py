@@ -39,7 +39,7 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork, finder:
     people rather than bots, then the newest.
     """
     state = work.state
-    pulls = {item for item in items if _is_awaiting_review(item, work) and not finder.awaits_trial(item)}
+    pulls = {item for item in items if _is_awaiting_review(item, work) and not finder.awaits_rehearsal(item)}
     pulls -= _find_growing_pulls(pulls, finder)
     if len(pulls) < 2:
         return [*pulls]

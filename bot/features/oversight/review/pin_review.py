@@ -32,15 +32,15 @@ def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -
         stage=stage,
         words=strip_markdown(sentences),
         findings=tuple(replace(finding, words=strip_markdown(finding.words)) for finding in findings),
-        changes=pinned.trial.changes if pinned.trial and reader.may_see_names(pull) else (),
+        changes=pinned.rehearsal.changes if pinned.rehearsal and reader.may_see_names(pull) else (),
     )
 
 
 def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> PinnedPull:
-    """Return ``pull`` with its newest trial, and with the choice of its waiting request, or else of a bare one."""
+    """Return ``pull`` with its newest rehearsal, and with the choice of its waiting request, or else of a bare one."""
     pinned = pin_stored_pulls(listed, audience)[listed.index(pull)]
     if merge := find_merge_request(pull, audience.state):
         _, requested = merge
         if requested.stage is MergeStage.WAITING:
-            return replace(requested, trial=pinned.trial)
+            return replace(requested, rehearsal=pinned.rehearsal)
     return pinned

@@ -151,7 +151,7 @@ class MergeListRow:
     will_stop: bool = False
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
     trial: str = ""
-    """The digest of what the trial of its pins has found, if that is more than that they move."""
+    """The digest of what the rehearsal of its pins has found, if that is more than that they move."""
     pin_findings: tuple[PinFinding, ...] = ()
     may_keep_pins: bool = False
     """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""

@@ -56,7 +56,7 @@ async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, wi
     required = await remote.fetch_required_checks(pull.base_name)
     expected = list_required_checks((name for name in required if not ci.is_own_check(name)), checks)
     if pull.mergeable_state in STATES_THAT_MEET_RULES:
-        # GitHub has seen the others pass: ecos may not read them, or they are on the trial merge.
+        # GitHub has seen the others pass: ecos may not read them, or they are on the test merge.
         present = {check.key for check in checks}
         expected = [check for check in expected if check.key in present]
     if with_history and not judge_checks(checks).failed:

@@ -1,4 +1,6 @@
-"""Decides which trial of its pins a request covers for each pull request, and which of them wait for a person. Pure."""
+"""Decides which rehearsal of its pins a request covers for each pull request, and which of them wait for a
+person. Pure.
+"""
 
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
@@ -7,15 +9,17 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.record.pins import PinFate, TriedPin
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
-from bot.state.feature_tables.pin_rehearsals import find_last_trial
+from bot.state.feature_tables.pin_rehearsals import find_last_rehearsal
 from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
 from bot.state.model import State
 from bot.work.graph import find_reachable
 
 
 def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool = False) -> tuple[PinnedPull, ...]:
-    """Return ``pulls``, each with its last trial, and with whether it waits for the pins that need a person."""
-    tried = {pinned.pull: replace(pinned, trial=find_last_trial(pinned.pull, pinned.head, state)) for pinned in pulls}
+    """Return ``pulls``, each with its last rehearsal, and with whether it waits for the pins that need a person."""
+    tried = {
+        pinned.pull: replace(pinned, rehearsal=find_last_rehearsal(pinned.pull, pinned.head, state)) for pinned in pulls
+    }
     old_pins_pass = {pull: do_old_pins_pass(pinned, state) for pull, pinned in tried.items()}
     waiting = {
         pull
@@ -27,7 +31,7 @@ def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool 
         related = (other for other in tried if other in tried[pull].dependents or pull in tried[other].dependents)
         return [other for other in related if old_pins_pass[other] is not None]
 
-    # A trial moves all pins, or keeps all that need a person. No mixture of the two was tested.
+    # A rehearsal moves all pins, or keeps all that need a person. No mixture of the two was tested.
     waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}
     return tuple(replace(pinned, awaits_pins=pull in waiting) for pull, pinned in tried.items())
 
@@ -45,7 +49,7 @@ def list_unforced_waits(pulls: Sequence[PinnedPull], state: State) -> set[IssueI
 
 def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
     """List what becomes of each pin, as far as that is known. An indirect one counts only if a runner has found it."""
-    fates = [*pinned.trial.pins] if pinned.trial else []
+    fates = [*pinned.rehearsal.pins] if pinned.rehearsal else []
     tried = {pin.repo for pin in fates}
     obstacle = find_obstacle_for_person(pinned, state)
     held = obstacle.libraries if obstacle else ()
@@ -59,7 +63,7 @@ def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
 
 def may_keep_pins(pinned: PinnedPull, state: State) -> bool:
     """Return whether a pin is expected to need a person, and the request would not wait for it."""
-    has_failed = pinned.trial is not None and pinned.trial.has_failed
+    has_failed = pinned.rehearsal is not None and pinned.rehearsal.has_failed
     return not (pinned.awaits_pins or has_failed) and any(pin.needs_person for pin in list_pin_fates(pinned, state))
 
 
@@ -67,11 +71,11 @@ def do_old_pins_pass(pinned: PinnedPull, state: State) -> bool | None:
     """Return whether the tests pass if the pins that need a person stay, or None if no such pin is known."""
     if obstacle := find_obstacle_for_person(pinned, state):
         return obstacle.do_old_pins_pass
-    return pinned.trial.do_old_pins_pass if pinned.trial else None
+    return pinned.rehearsal.do_old_pins_pass if pinned.rehearsal else None
 
 
 def find_obstacle_for_person(pinned: PinnedPull, state: State) -> PinObstacle | None:
-    """Return the release or the move by hand that the real move has lacked. That is newer than any trial."""
+    """Return the release or the move by hand that the real move has lacked. That is newer than any rehearsal."""
     obstacle = get_pull_tests(pinned.pull, state).obstacle
     if obstacle is None or obstacle.head != pinned.head or not pinned.pins:
         return None
@@ -80,15 +84,15 @@ def find_obstacle_for_person(pinned: PinnedPull, state: State) -> PinObstacle | 
 
 
 def digest_findings(pinned: PinnedPull, state: State) -> str:
-    """Return a digest of what a person must have seen of the trial. It is empty if the pins simply move."""
-    trial = pinned.trial
-    if trial is None:
+    """Return a digest of what a person must have seen of the rehearsal. It is empty if the pins simply move."""
+    rehearsal = pinned.rehearsal
+    if rehearsal is None:
         return ""
     findings = (
-        [pin for pin in trial.pins if pin.needs_person],
-        trial.changes,
-        trial.stale_files,
-        trial.needs_review,
+        [pin for pin in rehearsal.pins if pin.needs_person],
+        rehearsal.changes,
+        rehearsal.stale_files,
+        rehearsal.needs_review,
         do_old_pins_pass(pinned, state) is False,
     )
     return sha256(repr(findings).encode()).hexdigest() if any(findings) else ""

@@ -1,4 +1,4 @@
-"""Holds a new trial of pins, and the commit that moves them, against what the requester of a merge was shown."""
+"""Holds a new rehearsal of pins, and the commit that moves them, against what the requester of a merge was shown."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -8,26 +8,28 @@ from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.pulls.merging.candidate import Halt
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.pulls import Send
-from bot.record.pins import PackageChange, PinFate, PinTrial
+from bot.record.pins import PackageChange, PinFate, PinRehearsal
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_last_result_with_stand_ins
 from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
 
 
-def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()) -> Halt | None:
-    """Stop the merge if ``trial`` has found something of which its requester has not been told. Pure.
+def judge_new_rehearsal(
+    rehearsal: PinRehearsal | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()
+) -> Halt | None:
+    """Stop the merge if ``rehearsal`` has found something of which its requester has not been told. Pure.
 
     ``libraries`` are the unmerged pull requests that ``pinned`` builds on.
     """
-    if trial is None:
+    if rehearsal is None:
         return None
-    shown = pinned.trial or PinTrial()
-    names = [change.package for change in list_unshown_changes(trial.changes, pinned)]
-    # Even without a trial, the list says which pins need a release.
+    shown = pinned.rehearsal or PinRehearsal()
+    names = [change.package for change in list_unshown_changes(rehearsal.changes, pinned)]
+    # Even without a rehearsal, the list says which pins need a release.
     releases = {pin.package for pin in pinned.pins if pin.kind is PinKind.RELEASE}
     known_repos = {pin.repo for pin in pinned.pins} | {pin.repo for pin in shown.pins}
-    for pin in trial.pins:
+    for pin in rehearsal.pins:
         is_announced = pin in shown.pins or (pin.fate is PinFate.RELEASE and pin.package in releases)
         if pin.repo not in known_repos or (pin.needs_person and not is_announced):
             names.append(pin.package)
@@ -36,16 +38,16 @@ def judge_new_trial(trial: PinTrial | None, pinned: PinnedPull, libraries: Itera
         pin.kind is PinKind.RELEASE for other in libraries if not other.awaits_pins for pin in other.pins
     )
     has_new_wait = (
-        (shown.do_old_pins_pass or may_library_keep) and trial.do_old_pins_pass is False and not pinned.awaits_pins
+        (shown.do_old_pins_pass or may_library_keep) and rehearsal.do_old_pins_pass is False and not pinned.awaits_pins
     )
-    if names or has_new_wait or (trial.needs_review and not shown.needs_review):
+    if names or has_new_wait or (rehearsal.needs_review and not shown.needs_review):
         return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
     return None
 
 
 def list_unshown_changes(changes: Collection[PackageChange], pinned: PinnedPull) -> list[PackageChange]:
     """List the ``changes`` that were not shown, and are no other version of a library from its own source. Pure."""
-    shown = set(pinned.trial.changes if pinned.trial else ())
+    shown = set(pinned.rehearsal.changes if pinned.rehearsal else ())
     pins = {pin.package: pin for pin in pinned.pins}
 
     def is_library_version(change: PackageChange) -> bool:

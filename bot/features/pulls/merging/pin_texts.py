@@ -31,10 +31,10 @@ def announce_pins(pinned: PinnedPull, reader: PinReader, *, despite_checks: bool
     state = audience.state
     if not any(audience.can_name_repo(pin.repo) for pin in pinned.pins):
         return Markdown("")
-    if pinned.trial and pinned.trial.has_failed:
+    if pinned.rehearsal and pinned.rehearsal.has_failed:
         return reader.say.trial_failed(name=str(get_issue_ref(state, pinned.pull)))
     sentences = [*_announce_fates(pinned, reader)]
-    if pinned.trial is None and not find_obstacle_for_person(pinned, state):
+    if pinned.rehearsal is None and not find_obstacle_for_person(pinned, state):
         plan = pinned.test_plan
         has_test = not (despite_checks or pinned.despite_checks or plan.untested or plan.comes_late)
         sentences.append(reader.say.pins_untried(waits=pinned.awaits_pins, has_test=has_test))

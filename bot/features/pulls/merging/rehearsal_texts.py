@@ -1,4 +1,4 @@
-"""Words the packages and files that a trial or a move of pins has found, for readers who may see that code."""
+"""Words the packages and files that a rehearsal or a move of pins has found, for readers who may see that code."""
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -7,7 +7,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.arguments import PinFinding
 from bot.orchestrator.say.audience import Audience
-from bot.record.pins import PackageChange, PinTrial
+from bot.record.pins import PackageChange, PinRehearsal
 from bot.state.feature_tables.merges import MergeCause, PinnedPull
 from bot.state.feature_tables.pull_tests import find_pin_result, get_pull_tests
 from bot.state.model import State
@@ -57,18 +57,18 @@ class PinReader:
 
 def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = False) -> tuple[PinFinding, ...]:
     """List what the move does besides moving the pins. Only a list ``in_full`` has every plain upgrade."""
-    trial = pinned.trial or PinTrial()
+    rehearsal = pinned.rehearsal or PinRehearsal()
     say = reader.say
     name = str(get_issue_ref(reader.audience.state, pinned.pull))
     findings: list[PinFinding] = []
     if reader.may_see_names(pinned.pull):
-        findings += _list_new_sources(trial.changes, reader)
-        if changes := _describe_changes(trial.changes, name, reader, in_full=in_full):
+        findings += _list_new_sources(rehearsal.changes, reader)
+        if changes := _describe_changes(rehearsal.changes, name, reader, in_full=in_full):
             findings.append(PinFinding(str(changes)))
-        if trial.stale_files:
-            findings.append(_warn(say.stale_files_announced(files=reader.quote_names(trial.stale_files))))
-    elif trial.changes or trial.stale_files:
-        has_new_source = any(change.has_new_source for change in trial.changes)
+        if rehearsal.stale_files:
+            findings.append(_warn(say.stale_files_announced(files=reader.quote_names(rehearsal.stale_files))))
+    elif rehearsal.changes or rehearsal.stale_files:
+        has_new_source = any(change.has_new_source for change in rehearsal.changes)
         findings.append(
             _warn(
                 say.findings_hidden(
@@ -76,13 +76,13 @@ def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = 
                 )
             )
         )
-    if trial.needs_review:
+    if rehearsal.needs_review:
         findings.append(_warn(say.pin_review_announced()))
     return tuple(findings)
 
 
 def name_unshown_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
-    """Return the sentence that names what a new trial has found, if that has stopped the merge."""
+    """Return the sentence that names what a new rehearsal has found, if that has stopped the merge."""
     note = pinned.note
     if note and note.cause is MergeCause.PINS_CHANGED and note.names and reader.may_see_names(pinned.pull):
         return reader.say.unshown_findings(names=reader.quote_names(note.names))

@@ -177,7 +177,7 @@ def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
 
 
 def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
-    """Say what will become of the pins of a pull request, with an inner list of what their trial has found."""
+    """Say what will become of the pins of a pull request, with an inner list of what their rehearsal has found."""
     reader = PinReader(audience, audience.language)
     return announce_pins(pinned, reader) + _render_findings(pinned, reader)
 

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.pulls.merging.before_plan import fetch_commits_before_plan
 from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.dependencies import select_prerequisites
-from bot.features.pulls.merging.pin_coverage import judge_new_trial
+from bot.features.pulls.merging.pin_coverage import judge_new_rehearsal
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.testers import must_test_later
 from bot.github.pulls import Send
@@ -51,7 +51,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
             return (
                 _judge_outcome(test)
                 or _judge_gap(test.gap, pinned.test_plan.gap)
-                or judge_new_trial(test.trial, pinned, unmerged)
+                or judge_new_rehearsal(test.rehearsal, pinned, unmerged)
             )
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
@@ -66,7 +66,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
 def _judge_outcome(test: MergeTest) -> Halt | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
-        cause = MergeCause.PINS_FAILED if test.trial else MergeCause.TEST_FAILED
+        cause = MergeCause.PINS_FAILED if test.rehearsal else MergeCause.TEST_FAILED
         return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
     if test.outcome is MergeTestOutcome.CONFLICT:
         return Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
@@ -128,7 +128,7 @@ def _is_lasting_pass(test: MergeTest, plan: MergeTestPlan) -> bool:
     # The result of the base that excused a failure may be old.
     if test.outcome is not MergeTestOutcome.PASSED or test.has_old_failures or test.unchecked_commands:
         return False
-    if test.has_stand_ins and test.trial is None:
+    if test.has_stand_ins and test.rehearsal is None:
         return False
     are_commands_known = bool(test.commands_digest and plan.commands_digest)
     return not are_commands_known or test.commands_digest == plan.commands_digest

@@ -1,4 +1,6 @@
-"""The merge queue: each pull request is merged on trial behind those before it, and for good once its checks passed."""
+"""The merge queue: each pull request is merged provisionally behind those before it, and for good once its
+checks passed.
+"""
 
 from dataclasses import replace
 

@@ -11,7 +11,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 
 PASSED = ("success", "neutral", "skipped")
-TRIAL_MERGE = 500
+MERGEABILITY_DELAY = 500
 """Milliseconds that GitHub takes to find out whether a pull request can be merged."""
 Why = Literal["expected", "in progress", "failing"]
 _WHY: dict[str, Why | None] = {"success": None, "pending": "in progress", "failure": "failing", "error": "failing"}
@@ -94,7 +94,7 @@ def is_unstable(store: Store, branch: Branch) -> bool:
 def has_just_moved(store: Store, sha: str | None, now: Instant) -> bool:
     """Whether this head or base is so new that GitHub has not tried the merge with it yet."""
     commit = store.commits.get(sha or "")
-    return commit is not None and 0 <= now - commit.author.at < TRIAL_MERGE
+    return commit is not None and 0 <= now - commit.author.at < MERGEABILITY_DELAY
 
 
 def check_merge_method(repo: Repository, method: str) -> None:

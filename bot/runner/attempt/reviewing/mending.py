@@ -13,7 +13,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import record_summary
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import WorkTester
-from bot.runner.blame.probe import does_trial_fail_alike
+from bot.runner.blame.probe import does_probe_fail_alike
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -167,7 +167,7 @@ class MendingRound:
         if progress.most_seconds is not None:
             job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
         git = self._parts.workspaces.git
-        if await does_trial_fail_alike(job, ending, git, self._claim.trial_progress):
+        if await does_probe_fail_alike(job, ending, git, self._claim.probe_progress):
             progress.dollars = 0
 
     async def _check_mend(self, workspace: Workspace, before: WorkBeforeMend) -> str:

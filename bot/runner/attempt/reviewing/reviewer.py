@@ -16,7 +16,7 @@ from bot.runner.attempt.reviewing.change import get_start
 from bot.runner.attempt.reviewing.job import ReviewJob, hand_to_reviewer
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_tests import PassedWork
-from bot.runner.blame.probe import prepare_trial
+from bot.runner.blame.probe import prepare_probe
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.builds import BuildFailed
@@ -45,7 +45,7 @@ class WorkReviewer:
         job = hand_to_reviewer(self._parts.build_launch_job(self._job, workspace), profile)
         with suppress(launch.CannotStart):
             await supervise.end_leftover_processes(job)
-            await supervise.end_leftover_processes(prepare_trial(job))
+            await supervise.end_leftover_processes(prepare_probe(job))
 
     async def review_commit(
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, commit: str, passed: PassedWork

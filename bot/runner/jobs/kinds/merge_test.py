@@ -4,7 +4,7 @@ import time
 from functools import partial
 
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -17,7 +17,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pins.rehearsal import PinTrialRun, TrialFailed, TrialInterrupted
+from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
@@ -57,7 +57,7 @@ async def run_job(session: JobSession) -> None:
 
 
 def _describe_outcome(report: ReportMergeTest) -> str:
-    if report.trial and report.trial.has_failed:
+    if report.rehearsal and report.rehearsal.has_failed:
         return "fails once its pins have moved, that is, with the new versions of its libraries"
     if report.unchecked_commands:
         return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
@@ -79,7 +79,7 @@ class _MergeTestRun:
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
         self._new_failures: list[str] = []
-        self._trial: PinTrial | None = None
+        self._rehearsal: PinRehearsal | None = None
         self._tried_locks = LockPatches()
 
     async def run(self) -> ReportMergeTest:
@@ -87,11 +87,11 @@ class _MergeTestRun:
             outcome = await self._merge_and_test()
         except CommitsConflict:
             outcome = "conflict"
-        except TrialFailed as failure:
-            self._trial = PinTrial(has_failed=True)
+        except RehearsalFailed as failure:
+            self._rehearsal = PinRehearsal(has_failed=True)
             self._new_failures = failure.names
             outcome = "failed"
-        except (CannotStart, TrialInterrupted) as error:
+        except (CannotStart, RehearsalInterrupted) as error:
             add_to_log(self._tester.log, str(error))
             outcome = "fault"
         return ReportMergeTest(
@@ -106,7 +106,7 @@ class _MergeTestRun:
             unchecked_commands=self._accepted.unchecked_commands,
             new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
             new_failure_count=len(self._new_failures),
-            trial=self._trial,
+            rehearsal=self._rehearsal,
             tried_locks=self._tried_locks,
         )
 
@@ -147,10 +147,10 @@ class _MergeTestRun:
             self._new_failures = judgement.name_new_failures()
             return "failed"
         if surroundings.stand_ins and job.has_unmoved_pins:
-            trial_run = PinTrialRun(
+            rehearsal_run = PinRehearsalRun(
                 judge, job.heads[-1].commit, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
             )
-            self._trial, self._tried_locks = await trial_run.run()
+            self._rehearsal, self._tried_locks = await rehearsal_run.run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"

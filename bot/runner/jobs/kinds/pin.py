@@ -246,7 +246,7 @@ class _PinJobRun:
         shared = {sibling.remote.id for sibling in self._all_siblings}
         served = [goal for goal in goals if goal.pinned.sibling.remote.id in shared]
         surroundings = await gather_for_goals(self._parts, job.repository, head, self._siblings, served)
-        # A library that was merged by hand may have had no trial.
+        # A library that was merged by hand may have had no rehearsal.
         if failure := await check_library_sources(self._tester, head, surroundings, [goal.pinned for goal in served]):
             raise PinCommandFailed(failure.label, failure.output)
         patch = job.tried_locks.all_moved if is_complete else job.tried_locks.some_kept

@@ -14,7 +14,7 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.jobs.head_merger import CommitsConflict, HeadMerger, JobOutdated
 from bot.runner.jobs.pull_head import use_pull_files
 from bot.runner.jobs.session import JobSession
-from bot.runner.libraries.private import fetch_git_dependencies, serve_trial_merge
+from bot.runner.libraries.private import fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -111,7 +111,7 @@ async def _surround_with_libraries(
     projects = [(copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (user, *libraries)]
     dependencies = await fetch_git_dependencies(parts, user.repository, projects)
     for library in libraries:
-        dependencies = await serve_trial_merge(parts, dependencies, library, as_default_branch=True)
+        dependencies = await serve_scratch_merge(parts, dependencies, library, as_default_branch=True)
     surroundings = replace(surroundings, dependencies=dependencies)
     reached = {copy.id for copy in surroundings.served_copies} | {
         row.sibling.remote.id for row in surroundings.stand_ins

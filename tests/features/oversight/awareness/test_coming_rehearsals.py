@@ -1,4 +1,4 @@
-"""A plan is announced for review after the trial of its pins, unless no runner is going to do that."""
+"""A plan is announced for review after the rehearsal of its pins, unless no runner is going to do that."""
 
 import pytest
 
@@ -7,7 +7,7 @@ from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.pin_facts import PinsCalled
 from bot.features.oversight.awareness.news.events import PLAN_FINISHED, list_events
 from bot.record.payload import Received
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
@@ -41,10 +41,10 @@ def take_job(harness, kind="pin_trial"):
     return harness.ask(TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=(kind,)),), stays=False)).job
 
 
-def report_trial(harness, outcome):
+def report_rehearsal(harness, outcome):
     pull = harness.get_item_id(harness.pulls[WEB])
     files = MergedFiles(pull.repo, ("base", harness.state.head_commits[pull]))
-    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), trial=PinTrial()))), "trial")
+    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), rehearsal=PinRehearsal()))), "trial")
     harness.wait(1_000)
 
 
@@ -52,20 +52,20 @@ def is_announced(harness):
     return any(event.kind == PLAN_FINISHED for event in list_events(read_needs(harness), view(harness)))
 
 
-def test_plan_is_announced_once_its_trial_has_passed(harness):
+def test_plan_is_announced_once_its_rehearsal_has_passed(harness):
     assert take_job(harness)
     assert find_turn(harness, harness.app_issue).cause == "pin-trial"
     assert read_stage(harness).condition == "at-work"
     assert not is_announced(harness)
 
-    report_trial(harness, MergeTestOutcome.PASSED)
+    report_rehearsal(harness, MergeTestOutcome.PASSED)
 
     assert is_announced(harness)
     assert UNTRIED not in read_brief(harness)
 
 
 @pytest.mark.parametrize("cause", ["old runner", "lost runner", "fault of the job", "fault of the test"])
-def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_other_writes(harness, cause):
+def test_plan_whose_rehearsal_does_not_come_is_announced_as_untried_without_other_writes(harness, cause):
     writes = [*harness.iter_app_writes()]
     job = take_job(harness, "merge_test" if cause == "old runner" else "pin_trial")
     if cause == "lost runner":
@@ -73,7 +73,7 @@ def test_plan_whose_trial_does_not_come_is_announced_as_untried_without_other_wr
     elif cause == "fault of the job":
         harness.ask(ReportJob(lease=job.lease, is_last=True, fault="the disk is full"))
     elif cause == "fault of the test":
-        report_trial(harness, MergeTestOutcome.FAULT)
+        report_rehearsal(harness, MergeTestOutcome.FAULT)
 
     assert is_announced(harness)
     assert read_stage(harness).condition == "review"

@@ -1,8 +1,8 @@
-"""Puts stand-ins and trials of pins into a state, as a runner's reports would."""
+"""Puts stand-ins and rehearsals of pins into a state, as a runner's reports would."""
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import PinKind
-from bot.record.pins import PackageChange, PinFate, PinTrial, TriedPin
+from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
@@ -12,22 +12,24 @@ from tests.features.pulls.merging.judge_harness import APP, LIB
 NEW_SOURCE = PackageChange("leftpad", "3.0", "https://packages.example", has_new_source=True)
 
 
-def make_trial(fate="release", old_pins_pass=None, library=LIB, **fields):
-    return PinTrial(pins=(TriedPin(library.repo, "shop-lib", PinFate(fate)),), do_old_pins_pass=old_pins_pass, **fields)
+def make_rehearsal(fate="release", old_pins_pass=None, library=LIB, **fields):
+    return PinRehearsal(
+        pins=(TriedPin(library.repo, "shop-lib", PinFate(fate)),), do_old_pins_pass=old_pins_pass, **fields
+    )
 
 
 def make_upgrade(package):
     return PackageChange(package, "1.0", "index", is_removed=True), PackageChange(package, "2.0", "index")
 
 
-def store_trial(state, trial, pull=APP, library=LIB, *, obstacle=None, **pin_fields):
+def store_rehearsal(state, rehearsal, pull=APP, library=LIB, *, obstacle=None, **pin_fields):
     """Say that ``library`` stood in for a pin of ``pull``, and return that pin."""
     head = state.head_commits.get(pull, HEAD)
     pin = replace(LibraryPin(library.repo, "uv", "shop-lib", PinKind.RELEASE), **pin_fields)
     result = CommitResult(head, "base", "coder", stand_ins=(UsedStandIn(pin, (library,)),))
     PULL_TESTS.put(state, pull, PullTests((result,), obstacle), 1)
-    if trial:
-        outcome = MergeTestOutcome.FAILED if trial.has_failed else MergeTestOutcome.PASSED
-        test = MergeTest(outcome, (MergedFiles(pull.repo, ("base", head)),), has_stand_ins=True, trial=trial)
+    if rehearsal:
+        outcome = MergeTestOutcome.FAILED if rehearsal.has_failed else MergeTestOutcome.PASSED
+        test = MergeTest(outcome, (MergedFiles(pull.repo, ("base", head)),), has_stand_ins=True, rehearsal=rehearsal)
         MERGE_TESTS.put(state, pull, (test,), 1)
     return pin

@@ -1,22 +1,22 @@
-"""When the pins of a pull request are tried, and when a failed trial holds its merge."""
+"""When the pins of a pull request are tried, and when a failed rehearsal holds its merge."""
 
 import pytest
 
 from bot.basics.vocabulary import ItemState, PinKind
 from bot.features.pulls.merging.stored_facts import collect_stored_facts
-from bot.record.pins import PinTrial
+from bot.record.pins import PinRehearsal
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pin_rehearsals import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows
 
 
-def make_trial(outcome="passed", *, app=HEAD, library=HEAD):
+def make_rehearsal(outcome="passed", *, app=HEAD, library=HEAD):
     files = (MergedFiles(APP.repo, (TIP, app)), MergedFiles(LIB.repo, (TIP, library)))
-    return MergeTest(MergeTestOutcome(outcome), files, trial=PinTrial(has_failed=outcome == "failed"))
+    return MergeTest(MergeTestOutcome(outcome), files, rehearsal=PinRehearsal(has_failed=outcome == "failed"))
 
 
 def make_desk(tests, *, requested=OTHER, library=ItemState.OPEN, awaits_repair=False):
@@ -30,13 +30,13 @@ def make_desk(tests, *, requested=OTHER, library=ItemState.OPEN, awaits_repair=F
     return desk
 
 
-FAILED = make_trial("failed")
-TRIALS = {
+FAILED = make_rehearsal("failed")
+REHEARSALS = {
     "never tried": ([], {}, True),
-    "passed": ([make_trial()], {}, False),
-    "could not run": ([make_trial("fault")], {}, True),
-    "program has moved": ([make_trial(app=NEW)], {}, True),
-    "library has moved": ([make_trial(library=NEW)], {}, True),
+    "passed": ([make_rehearsal()], {}, False),
+    "could not run": ([make_rehearsal("fault")], {}, True),
+    "program has moved": ([make_rehearsal(app=NEW)], {}, True),
+    "library has moved": ([make_rehearsal(library=NEW)], {}, True),
     "repair is due": ([FAILED], {"awaits_repair": True}, False),
     "repair has changed nothing": ([FAILED], {}, True),
     "failed again": ([FAILED, FAILED], {}, False),
@@ -46,9 +46,9 @@ TRIALS = {
 }
 
 
-@pytest.mark.parametrize(("tests", "options", "is_due"), **list_rows(TRIALS))
+@pytest.mark.parametrize(("tests", "options", "is_due"), **list_rows(REHEARSALS))
 def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
-    assert is_trial_due(APP, make_desk(tests, **options).state) is is_due
+    assert is_rehearsal_due(APP, make_desk(tests, **options).state) is is_due
 
 
 @pytest.mark.parametrize(
@@ -56,10 +56,10 @@ def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
     [
         (FAILED, True, True),
         (FAILED, False, False),
-        (make_trial(), True, False),
-        (make_trial("failed", app=NEW), True, False),
+        (make_rehearsal(), True, False),
+        (make_rehearsal("failed", app=NEW), True, False),
     ],
 )
-def test_failed_trial_holds_the_merge_until_its_repair_or_a_new_commit(test, awaits_repair, holds):
+def test_failed_rehearsal_holds_the_merge_until_its_repair_or_a_new_commit(test, awaits_repair, holds):
     desk = make_desk([test], requested=APP, awaits_repair=awaits_repair)
     assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].awaits_pin_repair is holds

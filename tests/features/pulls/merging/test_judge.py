@@ -227,8 +227,8 @@ DEPENDENT = {
     "check failed without its library": ({"checks": FAILING, "state": "unstable", **IN_JOINT_RUN}, TURN),
     "its gate is open": ({"has_open_dependency": True, "checks": OPEN_GATE, "state": "unstable"}, TURN),
     "unseen check": ({"state": "unstable"}, wait("unstable")),
-    "trial of its pins has failed": ({"awaits_pin_repair": True}, stop("checks-failed", "pins-failed")),
-    "failed trial despite checks": (
+    "rehearsal of its pins has failed": ({"awaits_pin_repair": True}, stop("checks-failed", "pins-failed")),
+    "failed rehearsal despite checks": (
         {"awaits_pin_repair": True, "pinned": WAIVED},
         stop("checks-failed", "pins-failed"),
     ),
@@ -310,7 +310,7 @@ LEFT_OUT = {
     "conflicts unknown": ({"shown": UNKNOWN}, False, WAIT),
     "conflict": ({"shown": CONFLICT}, True, BROKEN),
     "fails": ({"checks": FAILING}, False, stop("dependency", "dependent-broken", APP, names=["tests"])),
-    "failed trial": ({"awaits_pin_repair": True}, True, stop("dependency", "pins-failed", APP)),
+    "failed rehearsal": ({"awaits_pin_repair": True}, True, stop("dependency", "pins-failed", APP)),
     "fails despite checks": ({"checks": FAILING}, True, MERGE),
     "fails without its library": ({"checks": FAILING, **IN_JOINT_RUN}, False, MERGE),
     "failed before another library": ({"checks": FAILING, "dependency_merged_at": NOW}, False, MERGE),

@@ -1,4 +1,4 @@
-"""Which pull requests wait for their pins, and which trial a request covers."""
+"""Which pull requests wait for their pins, and which rehearsal a request covers."""
 
 import asyncio
 import dataclasses
@@ -27,13 +27,13 @@ from tests.features.pulls.merging.canned_harness import HEAD, NEW, CannedDesk, p
 from tests.features.pulls.merging.desk import FIRST, SECOND, MergeHarness
 from tests.features.pulls.merging.judge_harness import ANNA, APP, LIB, NOW, OTHER, SITE, list_rows
 from tests.features.pulls.merging.pages_harness import locate
-from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_trial, make_upgrade, store_trial
+from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_rehearsal, make_upgrade, store_rehearsal
 
-PASSES = make_trial(old_pins_pass=True)
-FAILS = make_trial(old_pins_pass=False)
-MOVES = make_trial("moves")
+PASSES = make_rehearsal(old_pins_pass=True)
+FAILS = make_rehearsal(old_pins_pass=False)
+MOVES = make_rehearsal("moves")
 WAITS = {
-    "no trial": (None, {}, False),
+    "no rehearsal": (None, {}, False),
     "old pins pass": (PASSES, {}, False),
     "old pins fail": (FAILS, {}, True),
     "named release": (PASSES, {"release": "2.0"}, True),
@@ -45,11 +45,11 @@ WAITS = {
 }
 
 
-@pytest.mark.parametrize(("trial", "more", "waits"), **list_rows(WAITS))
-def test_pull_request_waits_for_its_pins_if_it_must_or_is_asked_to(trial, more, waits):
+@pytest.mark.parametrize(("rehearsal", "more", "waits"), **list_rows(WAITS))
+def test_pull_request_waits_for_its_pins_if_it_must_or_is_asked_to(rehearsal, more, waits):
     state = CannedDesk().state
-    pulls = [pin(LIB), pin(APP, pins=(store_trial(state, trial, **more),))]
-    assert [(row.trial, row.awaits_pins) for row in plan_pins(pulls, state)] == [(None, False), (trial, waits)]
+    pulls = [pin(LIB), pin(APP, pins=(store_rehearsal(state, rehearsal, **more),))]
+    assert [(row.rehearsal, row.awaits_pins) for row in plan_pins(pulls, state)] == [(None, False), (rehearsal, waits)]
     assert [row.awaits_pins for row in plan_pins(pulls, state, wait_for_pins=True)] == [False, True]
 
 
@@ -60,26 +60,26 @@ SPREADS = {
 }
 
 
-@pytest.mark.parametrize(("trials", "waiting"), **list_rows(SPREADS))
-def test_waiting_spreads_over_what_was_tried_together(trials, waiting):
+@pytest.mark.parametrize(("rehearsals", "waiting"), **list_rows(SPREADS))
+def test_waiting_spreads_over_what_was_tried_together(rehearsals, waiting):
     state = CannedDesk().state
     pulls = [
-        pin(pull, pins=(store_trial(state, trial, pull),), dependents=(SITE, OTHER) if pull == APP else ())
-        for pull, trial in zip((APP, SITE, OTHER), trials, strict=True)
+        pin(pull, pins=(store_rehearsal(state, rehearsal, pull),), dependents=(SITE, OTHER) if pull == APP else ())
+        for pull, rehearsal in zip((APP, SITE, OTHER), rehearsals, strict=True)
     ]
     assert {row.pull for row in plan_pins(pulls, state) if row.awaits_pins} == waiting
 
 
-def request_after_new_trial(shown_trial, new_trial, *, is_old_client=False):
+def request_after_new_rehearsal(shown_rehearsal, new_rehearsal, *, is_old_client=False):
     desk = CannedDesk()
-    store_trial(desk.state, shown_trial)
+    store_rehearsal(desk.state, shown_rehearsal)
     listing = asyncio.run(fetch_merge_listing(APP, desk.audience, desk.send))
     [row] = describe_merge(APP, listing, desk.audience, Language.ENGLISH).pulls
-    store_trial(desk.state, new_trial)
+    store_rehearsal(desk.state, new_rehearsal)
     shown = ShownPull(row.item, row.head, row.base, trial=None if is_old_client else row.trial)
     calls = RecordingCalls(desk.state, desk.send, NOW)
     asyncio.run(request_merge(calls, ANNA, APP, desk.audience, RequestMerge(row.item, (shown,))))
-    return calls.submitted[0].request.pulls[0].trial
+    return calls.submitted[0].request.pulls[0].rehearsal
 
 
 NEWS = {
@@ -92,15 +92,15 @@ NEWS = {
 
 
 @pytest.mark.parametrize(("shown", "new"), **list_rows(NEWS))
-def test_request_is_refused_if_a_trial_has_found_more_since_the_list(shown, new):
+def test_request_is_refused_if_a_rehearsal_has_found_more_since_the_list(shown, new):
     with pytest.raises(ListOutdated):
-        request_after_new_trial(shown, new)
-    assert request_after_new_trial(new, new) == new
-    assert request_after_new_trial(shown, new, is_old_client=True) == new
+        request_after_new_rehearsal(shown, new)
+    assert request_after_new_rehearsal(new, new) == new
+    assert request_after_new_rehearsal(shown, new, is_old_client=True) == new
 
 
-def test_trial_without_findings_outdates_no_list():
-    assert request_after_new_trial(None, MOVES) == MOVES
+def test_rehearsal_without_findings_outdates_no_list():
+    assert request_after_new_rehearsal(None, MOVES) == MOVES
 
 
 def test_command_that_overrides_checks_repeats_the_choice_to_wait():
@@ -113,8 +113,10 @@ def make_tried_plan():
     desk.start_checks()
     library = desk.get_item_id(FIRST)
     changes = (NEW_SOURCE, *make_upgrade("<i>six"))
-    trial = make_trial("release", old_pins_pass=True, library=library, changes=changes, stale_files=("Dockerfile",))
-    store_trial(desk.state, trial, desk.get_item_id(SECOND), library)
+    rehearsal = make_rehearsal(
+        "release", old_pins_pass=True, library=library, changes=changes, stale_files=("Dockerfile",)
+    )
+    store_rehearsal(desk.state, rehearsal, desk.get_item_id(SECOND), library)
     return desk
 
 
@@ -132,7 +134,7 @@ def is_waiting(desk):
         f"--wait-for-pins --despite-checks-of gerivdb/{SECOND}",
     ],
 )
-def test_comment_chooses_whether_to_wait_and_its_reply_shows_the_trial(options):
+def test_comment_chooses_whether_to_wait_and_its_reply_shows_the_rehearsal(options):
     desk = make_tried_plan()
     for _ in range(2):  # The first reply has a new warning.
         desk.comment_and_settle("anna", desk.plan, f"/ecos merge {options}")
@@ -153,7 +155,7 @@ def test_cancellation_takes_no_other_option(options):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("choice", ["keep", "wait"])
-def test_pages_show_the_trial_and_offer_to_wait(choice):
+def test_pages_show_the_rehearsal_and_offer_to_wait(choice):
     desk = make_tried_plan()
     anna = Visitor(desk, "anna")
     review = anna.html(locate("review", desk))

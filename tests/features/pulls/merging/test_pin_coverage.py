@@ -1,4 +1,4 @@
-"""A request covers a move of pins, and a new trial of it, only as far as its requester has seen them."""
+"""A request covers a move of pins, and a new rehearsal of it, only as far as its requester has seen them."""
 
 import asyncio
 from dataclasses import replace
@@ -7,8 +7,8 @@ import pytest
 
 from bot.basics.vocabulary import PinKind
 from bot.features.pulls.merging.candidate import AnnouncedCommit
-from bot.features.pulls.merging.pin_coverage import are_changes_covered, judge_new_trial, list_unshown_changes
-from bot.record.pins import PackageChange, PinFate, PinTrial, TriedPin
+from bot.features.pulls.merging.pin_coverage import are_changes_covered, judge_new_rehearsal, list_unshown_changes
+from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, pin, show_pull
@@ -19,8 +19,8 @@ MAIN = [OLD, MERGE, LATER, TIP]
 PINS = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), LibraryPin(OTHER.repo, "uv", "other", PinKind.RELEASE))
 UNITS = PackageChange("units", "2.0", "registry", "hash")
 LIBRARY = PackageChange("lib", MERGE, "git", "hash")
-SHOWN = PinTrial(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
-PINNED = pin(APP, pins=PINS, trial=SHOWN)
+SHOWN = PinRehearsal(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
+PINNED = pin(APP, pins=PINS, rehearsal=SHOWN)
 CHANGES = {
     "as shown": (UNITS, True),
     "later release": (replace(UNITS, version="2.1"), False),
@@ -41,7 +41,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("change", "is_covered"), **list_rows(CHANGES))
-def test_move_may_differ_from_its_trial_only_in_the_versions_of_libraries(change, is_covered):
+def test_move_may_differ_from_its_rehearsal_only_in_the_versions_of_libraries(change, is_covered):
     assert list_unshown_changes([change], PINNED) == ([] if is_covered else [change])
 
 
@@ -84,7 +84,7 @@ COMMITS = {
 @pytest.mark.parametrize(("commit", "library_pull", "is_covered"), **list_rows(COMMITS))
 def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, library_pull, is_covered, was_shown):
     changes = (replace(LIBRARY, version=commit),)
-    pinned = replace(PINNED, trial=PinTrial(changes=changes) if was_shown else None)
+    pinned = replace(PINNED, rehearsal=PinRehearsal(changes=changes) if was_shown else None)
     desk = make_desk(pinned, **library_pull)
     assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
 
@@ -100,24 +100,24 @@ def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
     assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
 
 
-@pytest.mark.parametrize(("trial", "next_step"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
-def test_commit_with_a_package_that_nobody_saw_stops_the_merge(trial, next_step, monkeypatch):
+@pytest.mark.parametrize(("rehearsal", "next_step"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
+def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_step, monkeypatch):
     async def read_diff(*_):
         return {LIBRARY, UNITS}
 
     monkeypatch.setattr("bot.features.pulls.merging.pin_commit.fetch_package_changes", read_diff)
-    assert make_desk(replace(PINNED, trial=trial)).judge(APP) == next_step
+    assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_step
 
 
 UNMOVABLE = (TriedPin(LIB.repo, "lib", PinFate.UNMOVABLE),)
-NEW_TRIALS = {
+NEW_REHEARSALS = {
     "the same": ({}, {}, None),
     "fewer changes": ({"changes": ()}, {}, None),
     "further package": ({"changes": (replace(UNITS, package="more"),)}, {}, ("more",)),
-    "none was shown": ({"changes": (UNITS,)}, {"trial": None}, ("units",)),
+    "none was shown": ({"changes": (UNITS,)}, {"rehearsal": None}, ("units",)),
     "further library": ({"pins": (TriedPin(APP.repo, "more", PinFate.MOVES),)}, {}, ("more",)),
     "pin cannot move": ({"pins": UNMOVABLE}, {}, ("lib",)),
-    "that was shown": ({"pins": UNMOVABLE}, {"trial": replace(SHOWN, pins=UNMOVABLE)}, None),
+    "that was shown": ({"pins": UNMOVABLE}, {"rehearsal": replace(SHOWN, pins=UNMOVABLE)}, None),
     "pin from a registry": ({"pins": (TriedPin(OTHER.repo, "other", PinFate.RELEASE),)}, {}, None),
     "release is needed now": ({"do_old_pins_pass": False}, {}, ()),
     "the request waits anyway": ({"do_old_pins_pass": False}, {"awaits_pins": True}, None),
@@ -125,15 +125,15 @@ NEW_TRIALS = {
 }
 
 
-@pytest.mark.parametrize(("found", "request_fields", "names"), **list_rows(NEW_TRIALS))
-def test_new_trial_stops_the_merge_if_it_finds_what_the_list_did_not_show(found, request_fields, names):
-    hold = judge_new_trial(replace(SHOWN, **found), replace(PINNED, **request_fields))
+@pytest.mark.parametrize(("found", "request_fields", "names"), **list_rows(NEW_REHEARSALS))
+def test_new_rehearsal_stops_the_merge_if_it_finds_what_the_list_did_not_show(found, request_fields, names):
+    hold = judge_new_rehearsal(replace(SHOWN, **found), replace(PINNED, **request_fields))
     assert hold == (None if names is None else stop("checks-failed", "pins-changed", names=names))
 
 
 @pytest.mark.parametrize(
     ("library", "stops"), [({}, False), ({"pins": PINS}, True), ({"pins": PINS, "awaits_pins": True}, False)]
 )
-def test_first_trial_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
-    hold = judge_new_trial(PinTrial(do_old_pins_pass=False), replace(PINNED, trial=None), [pin(**library)])
+def test_first_rehearsal_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
+    hold = judge_new_rehearsal(PinRehearsal(do_old_pins_pass=False), replace(PINNED, rehearsal=None), [pin(**library)])
     assert bool(hold) is stops

@@ -17,19 +17,19 @@ from bot.features.pulls.merging.rehearsal_texts import PinReader, list_pin_findi
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
 from bot.features.pulls.merging.tools.service import describe_merge
 from bot.record.fact import RepositoryObserved
-from bot.record.pins import KeptPin, PackageChange, PinTrial
+from bot.record.pins import KeptPin, PackageChange, PinRehearsal
 from bot.record.plain import to_plain
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests
 from tests.features.pulls.merging.canned_harness import HEAD, CannedDesk, pin
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, SITE, list_rows
-from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_trial, make_upgrade, store_trial
+from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_rehearsal, make_upgrade, store_rehearsal
 
 FATES = {
-    "commit": (make_trial("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that requires the merged"),
-    "branch": (make_trial("follows"), {}, "no file changes"),
+    "commit": (make_rehearsal("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that requires the merged"),
+    "branch": (make_rehearsal("follows"), {}, "no file changes"),
     "kept": (
-        make_trial(old_pins_pass=True),
+        make_rehearsal(old_pins_pass=True),
         {},
         (
             "app keeps the old lib. The tests pass with that, but untested code that needs the new one will fail. "
@@ -37,27 +37,27 @@ FATES = {
         ),
     ),
     "release": (
-        make_trial(old_pins_pass=False),
+        make_rehearsal(old_pins_pass=False),
         {},
         "fail with the old versions. The merge will wait until you release",
     ),
-    "named": (make_trial(old_pins_pass=True), {"release": "2.0"}, "requires `2.0`"),
-    "unmovable": (make_trial("unmovable", old_pins_pass=True), {}, "cannot update that version, so it stays"),
-    "by hand": (make_trial("unmovable", old_pins_pass=False), {}, "update the version by hand"),
+    "named": (make_rehearsal(old_pins_pass=True), {"release": "2.0"}, "requires `2.0`"),
+    "unmovable": (make_rehearsal("unmovable", old_pins_pass=True), {}, "cannot update that version, so it stays"),
+    "by hand": (make_rehearsal("unmovable", old_pins_pass=False), {}, "update the version by hand"),
     "unmovable since": (
-        make_trial("moves"),
+        make_rehearsal("moves"),
         {"obstacle": PinObstacle(HEAD, PinStage.FAULT, NOW, (LIB.repo,))},
         "update the version by hand",
     ),
     "untried": (None, {}, "have not been tried yet"),
-    "failed": (PinTrial(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
-    "indirect": (PinTrial(), {"is_indirect": True}, "which another library requires"),
-    "indirect in the lock": (make_trial("moves"), {"is_indirect": True}, "adds a commit that requires"),
+    "failed": (PinRehearsal(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
+    "indirect": (PinRehearsal(), {"is_indirect": True}, "which another library requires"),
+    "indirect in the lock": (make_rehearsal("moves"), {"is_indirect": True}, "adds a commit that requires"),
 }
 
 
-def plan(desk, trial, **more):
-    return plan_pins([pin(APP, pins=(store_trial(desk.state, trial, **more),))], desk.state)[0]
+def plan(desk, rehearsal, **more):
+    return plan_pins([pin(APP, pins=(store_rehearsal(desk.state, rehearsal, **more),))], desk.state)[0]
 
 
 def render_comment(desk, message):
@@ -65,12 +65,12 @@ def render_comment(desk, message):
     return next(row for row in MESSAGE_RENDERERS if row.message is type(message)).text(message, audience)
 
 
-@pytest.mark.parametrize(("trial", "more", "words"), **list_rows(FATES))
-def test_list_announces_the_fate_of_each_pin(trial, more, words):
+@pytest.mark.parametrize(("rehearsal", "more", "words"), **list_rows(FATES))
+def test_list_announces_the_fate_of_each_pin(rehearsal, more, words):
     desk = CannedDesk()
-    pinned = plan(desk, trial, **more)
+    pinned = plan(desk, rehearsal, **more)
     assert words in announce_pins(pinned, PinReader(desk.audience, Language.ENGLISH))
-    assert words not in announce_pins(pinned, PinReader(desk.audience, Language.FRENCH)) or trial.has_failed
+    assert words not in announce_pins(pinned, PinReader(desk.audience, Language.FRENCH)) or rehearsal.has_failed
 
 
 def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
@@ -78,7 +78,7 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
     upgrades = [change for index in range(10) for change in make_upgrade(f"a{index}")]
     rehashed = PackageChange("zip", "1", "index", "other")
     changes = (*upgrades, NEW_SOURCE, rehashed, replace(rehashed, is_removed=True))
-    pinned = plan(desk, make_trial("moves", changes=changes, needs_review=True))
+    pinned = plan(desk, make_rehearsal("moves", changes=changes, needs_review=True))
     source, packages, review = list_pin_findings(pinned, PinReader(desk.audience, Language.ENGLISH))
     assert source.is_warning
     assert "`leftpad` `3.0` (new), `zip` `1` (same version, other files), `a0` `1.0` → `2.0`" in packages.words
@@ -92,14 +92,14 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
 
 def test_name_from_a_runner_stays_one_span_of_code():
     desk = CannedDesk()
-    pinned = plan(desk, make_trial("moves", stale_files=("a`\n@anna",)))
+    pinned = plan(desk, make_rehearsal("moves", stale_files=("a`\n@anna",)))
     assert "``a` @anna``" in render_comment(desk, MergeAccepted((pinned,)))
 
 
 @pytest.mark.parametrize("private", [LIB, APP])
 def test_thread_that_may_only_name_a_repository_is_shown_no_names_from_its_files(private):
     desk = CannedDesk()
-    pinned = plan(desk, make_trial("moves", changes=(NEW_SOURCE,), stale_files=("Dockerfile",)))
+    pinned = plan(desk, make_rehearsal("moves", changes=(NEW_SOURCE,), stale_files=("Dockerfile",)))
     stopped = replace(pinned, stage=MergeStage.CHECKS_FAILED, note=MergeNote(MergeCause.PINS_CHANGED, ("rightpad",)))
     names = ("leftpad", "Dockerfile", "shop-lib", "rightpad")
     assert all(name in render_comment(desk, MergeAccepted((stopped,))) for name in names)
@@ -113,7 +113,7 @@ def test_thread_that_may_only_name_a_repository_is_shown_no_names_from_its_files
 
 
 @pytest.mark.parametrize(("items", "failed"), [((), "lib"), ((APP,), "app")])
-def test_failed_trial_points_to_the_log_of_the_pull_request_that_failed(items, failed):
+def test_failed_rehearsal_points_to_the_log_of_the_pull_request_that_failed(items, failed):
     stopped = pin(LIB, stage=MergeStage.DEPENDENCY, note=MergeNote(MergeCause.PINS_FAILED, items=items))
     assert f"ecos run logs 'acme/{failed}#9'" in render_comment(CannedDesk(), MergeFinished(SITE, (stopped,)))
 
@@ -122,7 +122,7 @@ def test_failed_trial_points_to_the_log_of_the_pull_request_that_failed(items, f
 def test_obstacle_offers_the_old_pin_only_if_the_tests_pass_with_it(passes):
     desk = CannedDesk()
     desk.observe(LIB, ItemState.MERGED, NOW)
-    store_trial(desk.state, None, obstacle=PinObstacle(HEAD, PinStage.RELEASE, NOW, do_old_pins_pass=passes))
+    store_rehearsal(desk.state, None, obstacle=PinObstacle(HEAD, PinStage.RELEASE, NOW, do_old_pins_pass=passes))
     words = describe_pin_stage(APP, HEAD, desk.audience, Language.ENGLISH)
     assert ('To merge it with that, run `ecos merge "acme/app#9"`' in words) == passes
 

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import add_result
 from bot.features.pulls.merging.tested import judge_merge_test
 from bot.features.pulls.merging.testers import must_test_later, plan_merge_test
-from bot.record.pins import KeptPin, PinTrial
+from bot.record.pins import KeptPin, PinRehearsal
 from bot.state.feature_tables.merge_tests import (
     MERGE_TESTS,
     MergedFiles,
@@ -117,17 +117,17 @@ def test_one_untrusted_dependency_puts_the_test_off_until_its_merge():
     assert must_test_later(pin(test_plan=PLAN), [pin(APP), untrusted], CannedDesk().state)
 
 
-TRIALS = {
+REHEARSALS = {
     "none": ([], "test-due"),
     "by a runner that tries no pins": ([make_test()], None),
-    "earlier, without a trial": ([make_test(entry=EARLIER)], "test-due"),
-    "earlier trial": ([make_test(entry=EARLIER, trial=PinTrial())], None),
-    "failed trial": ([make_test("failed", trial=PinTrial(has_failed=True))], "pins-failed"),
-    "trial with news": ([make_test(trial=PinTrial(needs_review=True))], "pins-changed"),
+    "earlier, without a rehearsal": ([make_test(entry=EARLIER)], "test-due"),
+    "earlier rehearsal": ([make_test(entry=EARLIER, rehearsal=PinRehearsal())], None),
+    "failed rehearsal": ([make_test("failed", rehearsal=PinRehearsal(has_failed=True))], "pins-failed"),
+    "rehearsal with news": ([make_test(rehearsal=PinRehearsal(needs_review=True))], "pins-changed"),
 }
 
 
-@pytest.mark.parametrize(("tests", "cause"), **list_rows(TRIALS))
+@pytest.mark.parametrize(("tests", "cause"), **list_rows(REHEARSALS))
 def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_library_is_merged(tests, cause):
     desk = CannedDesk(pin(APP), pin(test_plan=PLAN))
     desk.link(LIB, APP)

@@ -38,7 +38,7 @@ class Graph:
     has_uv_sources: bool
     """Whether git addresses are in ``[tool.uv.sources]``, so that a wheel has only the bare names."""
     adder: str | None
-    """The library that begins to use ``ADDED``, of which a new version comes out after the trial."""
+    """The library that begins to use ``ADDED``, of which a new version comes out after the rehearsal."""
     raiser: str | None
     """The library that raises ``RAISED``."""
     app_bound: str

@@ -39,7 +39,7 @@ class _Handler(BaseHTTPRequestHandler):
         body = self.server.bodies.get(self.path, b"")
         self.send_response(200 if body else 404)
         self.send_header("Content-Type", "text/html" if self.path.endswith("/") else "application/octet-stream")
-        # A cache must not hide the release that comes between the trial and the move.
+        # A cache must not hide the release that comes between the rehearsal and the move.
         self.send_header("Cache-Control", "no-store" if ADDED in self.path else "public, max-age=300")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()

@@ -48,7 +48,7 @@ from bot.features.agents.runs.service.units import (
 )
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.progress import ProgressCache
-from bot.features.agents.runs.turns.rehearsals import ComingTrials
+from bot.features.agents.runs.turns.rehearsals import ComingRehearsals
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs, WaitingDiff
 from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.group import ReplicaGroup
@@ -109,7 +109,7 @@ class RunService:
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
         self._screening = tools.backlog.screening
         self._progress = ProgressCache()
-        self._trials = ComingTrials(self.jobs.board)
+        self._rehearsals = ComingRehearsals(self.jobs.board)
         self.jobs.board.collect_live_facts = self.collect_live_facts
         runners = self._starter.known_runners
         runners.share = group.register_broadcast("runs.sighting", RunnerSighting, self._store_sighting)
@@ -129,7 +129,7 @@ class RunService:
             rights=self._screening.copy_last_known_rights(),
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,
-            coming_trials=self._trials.list_pulls(view),
+            coming_trials=self._rehearsals.list_pulls(view),
         )
 
     async def drop_issue(self, caller: Caller, params: drop_types.DropIssue) -> drop_types.DropPreview:

@@ -1,4 +1,4 @@
-"""Converts a trial of pins to the form in which it is stored, and gives its lock files to later jobs."""
+"""Converts a rehearsal of pins to the form in which it is stored, and gives its lock files to later jobs."""
 
 import json
 
@@ -14,29 +14,31 @@ from bot.runner_api.pins import MAX_PACKAGE_CHANGES, MAX_SIBLINGS_PER_RESULT, MA
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 
 
-def add_trial(
+def add_rehearsal(
     test: MergeTest, report: ReportMergeTest, calls: Calls, caller: Caller, pull: IssueId
 ) -> tuple[MergeTest, list[Text]]:
-    """Return ``test`` with the trial of ``report`` within its limits, and the texts that it needs."""
-    if (trial := report.trial) is None:
+    """Return ``test`` with the rehearsal of ``report`` within its limits, and the texts that it needs."""
+    if (rehearsal := report.rehearsal) is None:
         return test, []
-    trial = replace(
-        trial,
+    rehearsal = replace(
+        rehearsal,
         has_failed=test.outcome is not MergeTestOutcome.PASSED,
-        pins=tuple(clean_record(pin, str) for pin in trial.pins[:MAX_SIBLINGS_PER_RESULT] if pin.repo in caller.sees),
-        changes=tuple(clean_record(change, str) for change in trial.changes[:MAX_PACKAGE_CHANGES]),
-        stale_files=tuple(clean_record(path, str) for path in trial.stale_files[:MAX_STALE_FILES]),
+        pins=tuple(
+            clean_record(pin, str) for pin in rehearsal.pins[:MAX_SIBLINGS_PER_RESULT] if pin.repo in caller.sees
+        ),
+        changes=tuple(clean_record(change, str) for change in rehearsal.changes[:MAX_PACKAGE_CHANGES]),
+        stale_files=tuple(clean_record(path, str) for path in rehearsal.stale_files[:MAX_STALE_FILES]),
     )
     if report.tried_locks == LockPatches():
-        return replace(test, trial=trial), []
+        return replace(test, rehearsal=rehearsal), []
     text = calls.build_text(json.dumps(to_plain(report.tried_locks)), pull)
     agent = "" if caller.for_terminal else caller.holder.agent
-    return replace(test, trial=trial, tried_locks=text.id, remote_agent=agent), [text]
+    return replace(test, rehearsal=rehearsal, tried_locks=text.id, remote_agent=agent), [text]
 
 
 def read_tried_locks(pull: IssueId, caller: Caller) -> LockPatches:
-    """Return the lock files of the last trial of ``pull``, if the runner of ``caller`` may install from them."""
-    test = next((test for test in reversed(list_finished_tests(pull, caller.state)) if test.trial), None)
+    """Return the lock files of the last rehearsal of ``pull``, if the runner of ``caller`` may install from them."""
+    test = next((test for test in reversed(list_finished_tests(pull, caller.state)) if test.rehearsal), None)
     if test is None or test.tried_locks is None:
         return LockPatches()
     # A lock file says which code is installed, so one token must not choose it for another's machine.

@@ -92,7 +92,7 @@ class TurnFinder:
             turn.mover in (Mover.AGENT, Mover.RUNNER) or turn.cause is TurnCause.CATCHING_UP for turn in turns
         )
 
-    def awaits_trial(self, pull: IssueId) -> bool:
+    def awaits_rehearsal(self, pull: IssueId) -> bool:
         """Return whether the review of ``pull`` is put off until a runner has tried its pins."""
         return pull in self._live.coming_trials and not find_merge_request(pull, self._state)
 
@@ -276,6 +276,6 @@ class TurnFinder:
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:
             return find_drop_turn(item, pull, self.work)
-        if cause in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING) and self.awaits_trial(pull):
-            return Turn(item, TurnCause.PIN_TRIAL, pull)
+        if cause in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING) and self.awaits_rehearsal(pull):
+            return Turn(item, TurnCause.PIN_REHEARSAL, pull)
         return Turn(item, cause, pull)

@@ -5,11 +5,11 @@ from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.state.feature_tables.merge_tests import has_fault_since
-from bot.state.feature_tables.pin_rehearsals import is_trial_due
+from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.model import State
 
 
-class ComingTrials:
+class ComingRehearsals:
     """Asks the board of jobs. It lists them once for each state, since clients ask several times a second."""
 
     def __init__(self, board: JobBoard) -> None:
@@ -18,7 +18,9 @@ class ComingTrials:
         self._jobs: list[Job] = []
 
     def list_pulls(self, view: JobView) -> frozenset[IssueId]:
-        """List the pull requests with a trial that a connected runner may take. A fault may last, so it ends that."""
+        """List the pull requests with a rehearsal that a connected runner may take. A fault may last, so
+        it ends that.
+        """
         if self._board.is_idle:
             return frozenset()
         if view.state is not self._state:
@@ -28,7 +30,7 @@ class ComingTrials:
 
     def _list_jobs(self, view: JobView) -> list[Job]:
         state = view.state
-        due = {pull for pull in state.head_commits if is_trial_due(pull, state)}
+        due = {pull for pull in state.head_commits if is_rehearsal_due(pull, state)}
         due = {pull for pull in due if not has_fault_since(pull, Index(0), state)}
         jobs = self._board.list_jobs(view) if due else []
         return [job for job in jobs if job.kind == "pin_trial" and job.item in due]

@@ -18,7 +18,7 @@ MAX_FILES = 100
 class _Pull(GitHubShape):
     merged_at: str | None = None
     merge_commit_sha: str | None = None
-    """Before the merge, this is a trial merge that no branch has."""
+    """Before the merge, this is a test merge that no branch has."""
     commits: int | None = None
 
 

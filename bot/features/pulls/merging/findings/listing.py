@@ -214,7 +214,7 @@ def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
 
 def _list_new_sources(pulls: Iterable[PinnedPull]) -> Iterator[Finding]:
     for pinned in pulls:
-        if pinned.trial and any(change.has_new_source for change in pinned.trial.changes):
+        if pinned.rehearsal and any(change.has_new_source for change in pinned.rehearsal.changes):
             yield Finding(FindingKind.NEW_SOURCE, pinned.pull)
 
 

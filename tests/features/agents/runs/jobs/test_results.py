@@ -15,7 +15,7 @@ from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern
-from bot.record.pins import KeptPin, PinTrial
+from bot.record.pins import KeptPin, PinRehearsal
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
 from bot.runner_api.pins import LockPatches, PassedTests, PinTarget, ReportPins
 from bot.state.feature_tables.claims import CLAIMS, Claim
@@ -200,7 +200,9 @@ async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows,
 )
 async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change, is_given):
     kind, caller, lease = await lease_merge_test()
-    await kind.record_result(caller, lease, structs.replace(REPORT, trial=PinTrial(), tried_locks=LockPatches("patch")))
+    await kind.record_result(
+        caller, lease, structs.replace(REPORT, rehearsal=PinRehearsal(), tried_locks=LockPatches("patch"))
+    )
     [test] = (call.test for call in kind.calls.submitted)
     assert test.remote_agent == caller.holder.agent
 

@@ -11,7 +11,7 @@ from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.service.commit_results import build_unchecked_commands
 from bot.features.agents.runs.service.jobs.kind import JobKind
-from bot.features.agents.runs.service.rehearsal_results import add_trial, read_tried_locks
+from bot.features.agents.runs.service.rehearsal_results import add_rehearsal, read_tried_locks
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testers import MERGE_TEST_KIND, describe_test_job
 from bot.orchestrator.jobs.board import Lease
@@ -104,7 +104,7 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=number,
         has_unmoved_pins=bool(list_stand_ins(pull, pinned.head, state)),
-        keeps_pins=bool(pinned.trial and pinned.trial.do_old_pins_pass and not pinned.awaits_pins),
+        keeps_pins=bool(pinned.rehearsal and pinned.rehearsal.do_old_pins_pass and not pinned.awaits_pins),
         awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
@@ -149,5 +149,5 @@ async def _record_test(
         ),
         failures=failures if names else None,
     )
-    test, locks = add_trial(test, report, calls, caller, pull)
+    test, locks = add_rehearsal(test, report, calls, caller, pull)
     await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts, *names, *locks)

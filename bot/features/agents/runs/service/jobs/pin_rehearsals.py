@@ -16,13 +16,13 @@ from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
-from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_trial_due, list_tried_heads
+from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_rehearsal_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
 from bot.work.status import WorkModel
 
 
-class PinTrialJobs(MergeTestJobs):
+class PinRehearsalJobs(MergeTestJobs):
     """The tests of merges that nobody has asked for yet. An older runner, which tries no pins, gets none."""
 
     name = "pin_trial"
@@ -40,7 +40,7 @@ class PinTrialJobs(MergeTestJobs):
                 if list_pull_members(pull, state) and tests.results[-1].stand_ins:
                     job = describe_test_job(pull, tests.results[-1].profile, state)
                     yield replace(job, kind=self.name, needs_grant=False, readiness=Readiness.COMING)
-            elif (pinned := _find_due_trial(pull, state)) and _is_settled(pull, libraries, view):
+            elif (pinned := _find_due_rehearsal(pull, state)) and _is_settled(pull, libraries, view):
                 yield replace(
                     describe_test_job(pull, pinned.test_plan.profile, state, libraries),
                     kind=self.name,
@@ -49,16 +49,16 @@ class PinTrialJobs(MergeTestJobs):
 
     async def build_order(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
         state = caller.state
-        if (pinned := _find_due_trial(lease.item, state)) is None:
+        if (pinned := _find_due_rehearsal(lease.item, state)) is None:
             return None
         after = find_last_test_entry(pinned.pull, state)
         order = MergeTestOrder(list_tried_heads(pinned.pull, pinned.head, state), after)
         return build_test_job(pinned, order, after, caller)
 
 
-def _find_due_trial(pull: IssueId, state: State) -> PinnedPull | None:
-    """Return ``pull`` as a request would list it, if its trial is due and some profile can make it."""
-    if not is_trial_due(pull, state):
+def _find_due_rehearsal(pull: IssueId, state: State) -> PinnedPull | None:
+    """Return ``pull`` as a request would list it, if its rehearsal is due and some profile can make it."""
+    if not is_rehearsal_due(pull, state):
         return None
     head = state.head_commits[pull]
     plan = preview_merge_test(pull, head, state)
@@ -66,9 +66,9 @@ def _find_due_trial(pull: IssueId, state: State) -> PinnedPull | None:
 
 
 def _is_settled(pull: IssueId, libraries: list[IssueId], view: JobView) -> bool:
-    """Return whether no agent works for the plan, so that no push is about to outdate a trial."""
-    # What fails in a library's own trial would fail here too, and only the library's agent can repair it.
-    if any(is_trial_due(other, view.state) or has_failed_with_pins(other, view.state) for other in libraries):
+    """Return whether no agent works for the plan, so that no push is about to outdate a rehearsal."""
+    # What fails in a library's own rehearsal would fail here too, and only the library's agent can repair it.
+    if any(is_rehearsal_due(other, view.state) or has_failed_with_pins(other, view.state) for other in libraries):
         return False
     work = WorkModel(view.state, lambda _: True, view.now)
     plans = {member.plan for member in list_pull_members(pull, view.state).values()}

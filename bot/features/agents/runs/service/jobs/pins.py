@@ -21,7 +21,7 @@ from bot.runner_api import pins as types
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.pin_rehearsals import find_last_trial
+from bot.state.feature_tables.pin_rehearsals import find_last_rehearsal
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     MovedPin,
@@ -161,7 +161,7 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
     )
     issues = (issue for issue in list_issues_of_pull(pull, state) if issue.repo == pull.repo)
     results = get_pull_tests(pull, state).results
-    trial = find_last_trial(pull, head, state)
+    rehearsal = find_last_rehearsal(pull, head, state)
     return types.PinJob(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
@@ -177,7 +177,7 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
         finished_commits=tuple(other.commit for other in results if is_pinning_finished(pull, other, state)),
         is_awaited=is_awaiting_merge(pull, state),
         accepts_old_pins=are_old_pins_accepted(pull, state),
-        have_old_pins_failed=trial is not None and trial.do_old_pins_pass is False,
+        have_old_pins_failed=rehearsal is not None and rehearsal.do_old_pins_pass is False,
         tried_locks=read_tried_locks(pull, caller),
     )
 

@@ -4,7 +4,7 @@ from typing import Any
 
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
-from bot.features.agents.runs.service.jobs.pin_rehearsals import PinTrialJobs
+from bot.features.agents.runs.service.jobs.pin_rehearsals import PinRehearsalJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
 from bot.features.agents.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.features.agents.runs.service.jobs.reverts import RevertJobs
@@ -17,6 +17,6 @@ JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
     PinJobs,
     MergeTestJobs,
     UserTestJobs,
-    PinTrialJobs,
+    PinRehearsalJobs,
     PlanReviewJobs,
 )
