@@ -1,11 +1,13 @@
 """Reads the findings about commits, and what they are made from, from the state and the stored texts."""
 
 import json
+from collections.abc import Iterator, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.findings.finding import Finding
 from bot.findings.judged_commit import JudgedCommit
+from bot.findings.kinds import FindingKind
 from bot.findings.of_commits import list_commit_findings
 from bot.record.codec import decode_document
 from bot.record.plain import from_plain
@@ -35,9 +37,26 @@ def list_issue_findings(
     head = state.head_commits.get(pull, "") if head is None else head
     commits = list_judged_commits(issue, pull, state, get_text)
     findings = list_commit_findings(commits, has_untested_commits=has_untested_commits(pull, head, state))
+    kinds = {finding.kind for finding in findings}
+    without_proof = _list_warnings_of_erased_proofs(list_standing_deliveries(issue, pull, state), get_text)
+    findings += (finding for finding in without_proof if finding.kind not in kinds)
+    findings.sort(key=lambda finding: finding.kind.weight.verdict.rank)
     # A command about an issue finds its pull request only in the same repository.
     target = issue if issue.repo == pull.repo else pull
     return [replace(finding, item=pull, issue=issue, act_on=(target,)) for finding in findings]
+
+
+def _list_warnings_of_erased_proofs(deliveries: Sequence[Delivery], get_text: TextLookup) -> Iterator[Finding]:
+    """Yield the warnings that the log still tells of those ``deliveries`` whose evidence is erased."""
+    erased = [row for row in deliveries if row.proof and get_text(row.proof) is None]
+    if any(row.has_uncovered_folders for row in erased):
+        yield Finding(FindingKind.UNCOVERED_FOLDERS, name_count=1)
+    if not erased or erased[-1] is not deliveries[-1]:
+        return
+    if erased[-1].ignores_failures:
+        yield Finding(FindingKind.FAILURES_IGNORED)
+    if erased[-1].lacks_work:
+        yield Finding(FindingKind.UNPUBLISHED_WORK)
 
 
 def read_plan_objections(review: PlanReview, get_text: TextLookup) -> tuple[ReviewFinding, ...] | None:

@@ -76,6 +76,25 @@ def test_verdict_is_about_the_work_that_the_pull_request_has_now(rows, cause):
 
 
 @pytest.mark.parametrize(
+    ("flag", "while_last", "after_repair"),
+    [
+        ("ignores_failures", ["failures-ignored"], []),
+        ("lacks_work", ["unpublished-work"], []),
+        ("has_uncovered_folders", ["uncovered-folders"], ["uncovered-folders"]),
+    ],
+)
+def test_warning_about_a_commit_outlasts_its_erased_proof(flag, while_last, after_repair):
+    def list_warnings(*deliveries):
+        findings = list_issue_findings(ISSUE, PULL, build_state(deliver(*deliveries)), TEXTS.get)
+        return [finding.kind for finding in findings if finding.kind.weight.is_warning]
+
+    erased = replace(WORK, proof="erased", **{flag: True})
+
+    assert list_warnings(erased) == while_last
+    assert list_warnings(erased, REPAIR) == after_repair
+
+
+@pytest.mark.parametrize(
     ("rows", "head", "is_untested"),
     [
         ([deliver(WORK), deliver(REPAIR, issue=OTHER_ISSUE)], "work", False),
