@@ -30,7 +30,7 @@ from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.features.agents.runs.joint_harness import API, WEB
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
-from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_trial, store_trial
+from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_rehearsal, store_rehearsal
 from tests.findings.harness import SOUND, WEAKENED, Night
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -175,8 +175,8 @@ def drop_issue_in_title(night):
 def try_pins_with_new_source(night):
     push_library_and_user(night)
     library = night.get_item_id(night.pulls[API])
-    trial = make_trial(old_pins_pass=True, library=library, changes=(NEW_SOURCE,))
-    store_trial(night.state, trial, night.get_item_id(night.pull), library)
+    rehearsal = make_rehearsal(old_pins_pass=True, library=library, changes=(NEW_SOURCE,))
+    store_rehearsal(night.state, rehearsal, night.get_item_id(night.pull), library)
     # A row that is put into the state wakes no worker.
     night.act_and_settle(acts.AddLabel, "anna", night.pull, "reviewed")
 

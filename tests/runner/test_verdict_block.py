@@ -4,7 +4,7 @@ from bot.basics.vocabulary import Language
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.markdown import render_remarks
 from bot.findings.remark import Remark
-from bot.findings.wording import WordedReason, WordedVerdict
+from bot.findings.wording import WordedFinding, WordedVerdict
 from bot.runner.publishing import verdict_block
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.text.disarm import disarm_words
@@ -12,7 +12,7 @@ from bot.text.disarm import disarm_words
 ENGLISH = Language("en")
 CLEAR = WordedVerdict(Verdict.NOTHING_FOUND, "Nothing found", ())
 DOUBT = WordedVerdict(
-    Verdict.WORTH_A_LOOK, "Worth a look", (WordedReason(FindingKind.UNCHECKED_COMMANDS, None, "Not checked"),)
+    Verdict.WORTH_A_LOOK, "Worth a look", (WordedFinding(FindingKind.UNCHECKED_COMMANDS, None, "Not checked"),)
 )
 
 
