@@ -39,4 +39,4 @@ def test_text_with_issue_reference_or_command_is_fully_parsed(text: str) -> None
         TextRequest((name,), ((name, None),), build_grammar_settings()), {name: text}.get
     )
 
-    assert looked.readings[name] != ParsedText()
+    assert looked.results[name] != ParsedText()

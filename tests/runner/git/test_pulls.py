@@ -52,7 +52,7 @@ async def test_pull_request_that_ended_right_after_the_push_is_not_opened_again(
 
 
 async def test_error_for_a_rejected_pull_request_includes_githubs_reason() -> None:
-    with pytest.raises(Outage, match="422: Validation Failed; No commits"):
+    with pytest.raises(Outage, match="422: Validation Failed: No commits"):
         await opened([], fault="refused")
 
 

@@ -103,7 +103,9 @@ def test_each_problem_has_its_own_sentence(language):
 
     lines = render_preflight(Preflight((NAME,), findings=findings), language).splitlines()
 
-    assert sum(line.startswith("- ⚠️") and line.endswith(".") for line in lines) == len(Problem)
+    sentences = [line for line in lines if line.startswith("- ") and line.endswith(".")]
+    assert len(sentences) == len(Problem)
+    assert sum("⚠️" not in sentence for sentence in sentences) == sum(problem.is_advice for problem in Problem)
 
 
 @pytest.mark.slow
