@@ -97,7 +97,52 @@ class BaseComparison:
     unchecked_commands: tuple[str, ...] = ()
     """The commands that fail, and have checked nothing, since their failure cannot be compared with the base's."""
     failed_commands: tuple[str, ...] = ()
-    """All commands that fail: those with old failures, and the unchecked ones."""
+    """All commands that fail: those with old failures, the unchecked ones, and the idle ones."""
+    idle_commands: tuple[str, ...] = ()
+    """The linters and proposed set-up commands that fail on the base too, while tests or a build were compared."""
+    has_only_unproven_gaps: bool = False
+    """Whether each unchecked command is a proposal that has never worked."""
+
+
+class FileFault(StrEnum):
+    """Why a file can no longer be read as before."""
+
+    DOES_NOT_PARSE = "does-not-parse"
+    NOT_UTF8 = "not-utf-8"
+    GARBLED = "garbled"
+    DEAD_LINK = "dead-link"
+
+
+@dataclass(frozen=True, slots=True)
+class BrokenFile:
+    """A fault that a file did not have before."""
+
+    path: str
+    fault: FileFault
+    line: int = 0
+    """It counts from 1, and is 0 if it is not known."""
+    detail: str = ""
+    """What the parser says, the garbled word, or the target of the link."""
+
+
+@dataclass(frozen=True, slots=True)
+class FileCheck:
+    """What the changed files show when they are held against their earlier versions. No command runs for it.
+
+    Each list has at most ``MAX_PROOF_ROWS`` rows.
+    """
+
+    checked_count: int = 0
+    """How many of the changed files were read."""
+    broken: tuple[BrokenFile, ...] = ()
+    broken_count: int = 0
+    unchecked: tuple[str, ...] = ()
+    """The files that are beyond the limits of size, nesting or time."""
+    unchecked_count: int = 0
+    changes_only_documents: bool = False
+    """Whether no changed file is code, or says how code is installed, built or run."""
+    agent_reason: str = ""
+    """Why the agent has left the faults as they are, in its own words."""
 
 
 class CriterionStatus(StrEnum):
@@ -211,6 +256,8 @@ class CommitProof:
     """What the issue's work lacks at this commit, also of earlier pushes. ``None`` if an older runner pushed it."""
     diff_digest: str = ""
     """The digest of all that a merge of the commit would bring into the default branch, if that is known."""
+    files: FileCheck | None = None
+    """Its faults include those that remain of the issue's earlier commits. ``None`` if an older runner pushed it."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -18,7 +18,7 @@ from bot.basics.errors import Misconfigured
 from bot.config.document import Entry, parse_document
 from bot.config.plain_text import read_text
 from bot.runner.agents.profile_keys import RepositorySteps, parse_repositories
-from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests
+from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
 from bot.system.files import replace_file
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
@@ -26,17 +26,22 @@ _Commands = tuple[ProjectCommand, ...] | None
 
 
 def add_accepted_commands(repository: str, steps: RepositorySteps, environment: Mapping[str, str]) -> None:
-    """Save the set-up and test commands of ``steps`` after those that ``repository`` has. Raises Misconfigured.
+    """Save the proposed commands of ``steps`` after those that ``repository`` has. Raises Misconfigured.
 
     A command is left out if one with its words and folder is accepted already.
     """
     accepted = load_accepted_tests(environment).get(repository.casefold(), RepositorySteps())
     combined = RepositorySteps(_append_new(accepted.setup, steps.setup), _append_new(accepted.test, steps.test))
-    replace_accepted_commands(repository, combined, environment)
+    replace_accepted_commands(repository, combined, environment, is_proposal=True)
 
 
-def replace_accepted_commands(repository: str, steps: RepositorySteps, environment: Mapping[str, str]) -> None:
-    """Make the set-up and test commands of ``steps`` the only ones of ``repository``. Raises Misconfigured."""
+def replace_accepted_commands(
+    repository: str, steps: RepositorySteps, environment: Mapping[str, str], *, is_proposal: bool = False
+) -> None:
+    """Make the set-up and test commands of ``steps`` the only ones of ``repository``. Raises Misconfigured.
+
+    With ``is_proposal``, no person wrote the new ones among them, so they are unproven until they have worked.
+    """
     file = locate_accepted_tests(environment)
     if file is None:
         raise Misconfigured("There is no home folder in which to save the test commands: set HOME")
@@ -53,9 +58,18 @@ def replace_accepted_commands(repository: str, steps: RepositorySteps, environme
                 f"The commands of {repository} were not saved, since {file} would not give them back as they are: "
                 "check their words, folders and variables"
             )
+        unproven = locate_unproven_commands(environment)
+        earlier_commands = _gather_commands(before.get(name, RepositorySteps()))
+        new_commands = _gather_commands(steps) - earlier_commands
+        unproven.discard(name, new_commands | (earlier_commands - _gather_commands(steps)))
+        unproven.add(name, new_commands if is_proposal else ())
         _write_atomically(file, new_text)
     except OSError as error:
         raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
+
+
+def _gather_commands(steps: RepositorySteps) -> set[ProjectCommand]:
+    return {*(steps.setup or ()), *(steps.test or ())}
 
 
 def _append_new(accepted: _Commands, added: _Commands) -> _Commands:

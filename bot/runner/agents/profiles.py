@@ -25,6 +25,7 @@ from bot.runner.agents.profile_keys import (
     parse_repositories,
     validate_key,
 )
+from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner_api.runs import MAX_FALLBACKS
 from bot.system.places import get_config_folder
 from bot.toolchains.project_command import Command, ProjectCommand
@@ -54,6 +55,8 @@ class AgentLaunchProfile:
     repositories: Mapping[str, RepositorySteps] = field(default_factory=dict)
     accepted: Mapping[str, RepositorySteps] = field(default_factory=dict)
     """The proposed commands that the user has accepted, by repository."""
+    unproven: UnprovenCommands = field(default_factory=UnprovenCommands)
+    """Those of them that have never worked."""
     skills: tuple[tuple[str, int], ...] = ()
     limits: Mapping[str, float] = field(default_factory=dict)
     silence: float = 600
@@ -136,6 +139,13 @@ class AgentLaunchProfile:
         """Return whether accepted commands apply to ``repository``, because the profile has no ``test`` for it."""
         return replace(self, accepted={}).lacks_tests(repository)
 
+    def is_unproven(self, repository: str, command: ProjectCommand) -> bool:
+        """Return whether ``command`` applies to ``repository`` only as a proposal, and has never worked there."""
+        accepted = self.accepted.get(repository.casefold())
+        written = (steps for steps in self._list_steps(repository) if steps is not accepted)
+        is_written = any(command in (*(steps.setup or ()), *(steps.test or ())) for steps in written)
+        return not is_written and self.unproven.has(repository, command)
+
     def list_test_patterns(self) -> tuple[RepositoryPattern, ...]:
         """Describe which repositories have a test command, for a bot that must not learn the commands."""
         entries = self._list_repository_entries()
@@ -196,8 +206,11 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
     profiles = _add_chosen_reviewer(profiles, environment)
     accepted = load_accepted_tests(environment)
+    unproven = locate_unproven_commands(environment)
     profiles = {
-        name: replace(profile, accepted=accepted, reviewer_profile=_resolve_reviewer(profile, profiles))
+        name: replace(
+            profile, accepted=accepted, unproven=unproven, reviewer_profile=_resolve_reviewer(profile, profiles)
+        )
         for name, profile in profiles.items()
     }
     if agent := profiles.get(environment.get(AGENT_VARIABLE, "").strip()):
@@ -282,6 +295,11 @@ def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
         return Path(demo_folder, "tests.yml")
     profiles_file = locate_user_profiles(environment)
     return profiles_file and profiles_file.with_name("tests.yml")
+
+
+def locate_unproven_commands(environment: Mapping[str, str]) -> UnprovenCommands:
+    file = locate_accepted_tests(environment)
+    return UnprovenCommands(file and file.with_name("unproven-commands"))
 
 
 def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositorySteps]:
