@@ -1,6 +1,7 @@
 """The names of tests, from the output and the reports of real programs, and the options that ask for them."""
 
 import io
+import re
 import json
 import shlex
 from pathlib import Path
@@ -74,6 +75,12 @@ def test_output_names_each_test_that_fails_or_cannot_load(program):
 @pytest.mark.parametrize("program", ["pytest", "unittest", "bun", "go", "cargo", "pester"])
 def test_output_names_the_tests_that_pass(program):
     assert sorted(read_names(read_output(program)).passing) == PASSING[program]
+
+
+def test_pester_6_with_one_duration_gives_the_names_of_pester_5():
+    report = read_names(re.sub(r" \(\S+\|\S+\)", "", read_output("pester")))
+    assert (report.has_names, sorted(report.failing)) == (True, sorted(IN_PESTER))
+    assert sorted(report.passing) == PASSING["pester"]
 
 
 @pytest.mark.parametrize("program", ["pytest", "jest", "vitest"])

@@ -1,4 +1,4 @@
-"""Reads the output of Pester 5. Only its detailed form names the tests that pass."""
+"""Reads the output of Pester 5 and 6. Only its detailed form names the tests that pass."""
 
 import re
 from dataclasses import replace
@@ -14,7 +14,7 @@ _LINE = re.compile(
     r"|(?P<margin> *)(?:Describing|Context) (?P<block>.+)"
     r"| *\[-\] (?:Discovery in )?(?P<failed_file>.+\.ps1) failed with:"
     r"| *\[-\] (?:Describe|Context) (?P<failed_block>.+) failed"
-    r"|(?P<indent> *)\[(?P<mark>[-+])\] (?P<test>.+?) [\d.,]+m?s \([\d.,]+m?s\|[\d.,]+m?s\))$",
+    r"|(?P<indent> *)\[(?P<mark>[-+])\] (?P<test>.+?) [\d.,]+m?s(?: \([\d.,]+m?s\|[\d.,]+m?s\))?)$",
     re.MULTILINE,
 )
 _PLACE = re.compile(r"^ *at <ScriptBlock>, (.+\.ps1):\d+$", re.MULTILINE)
