@@ -1,9 +1,10 @@
 """Defines what a row proposes for one project, and tells from a script's name what it checks."""
 
 import re
+from collections.abc import Mapping
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, field
 from bot.toolchains.project_command import Command
 
 
@@ -28,7 +29,16 @@ class Check:
     member: str = ""
     """The folder of the workspace's member in which it runs. It is empty for the project's own folder."""
     is_default: bool = False
-    """Whether it is ecos's own call of a tool, which is not needed if the project calls that tool in any way."""
+    """Whether it is ecos's own call of a test program, which is not needed if the project calls that in any way."""
+
+
+@dataclass(frozen=True, slots=True)
+class ToolSource:
+    """What a task needs, besides the project's set-up, to find a tool in the version that the project states."""
+
+    options: Command = ()
+    """The words that follow ``Proposal.task_prefix``."""
+    setup: tuple[Command, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,10 +49,10 @@ class Proposal:
     checks: tuple[Check, ...] = ()
     members: tuple[str, ...] = ()
     """The subfolders that belong to the project, although they have a manifest of its language."""
-    tool_setup: tuple[Command, ...] = ()
-    """The commands that install linters after ``setup``, or after a set-up that the user has accepted earlier."""
     task_prefix: Command = ()
     """The words that let a program such as make find the project's Python and its tools."""
+    tools: Mapping[str, ToolSource] = field(default_factory=dict)
+    """The Python packages that the project's own manifests install, by their name."""
     variables: tuple[tuple[str, str], ...] = ()
     """The environment variables of all its commands."""
     hooks: tuple[Command, ...] = ()
@@ -53,12 +63,16 @@ class Proposal:
 
 _SAFE_NAME = re.compile(r"[A-Za-z][\w:.-]{0,60}", re.ASCII)
 _CHECKING = "(?:check|verify|lint|test|ci)"
-_FORMATTING = "(?:format|fmt|prettier|style)"
+_FORMATTING = "(?:format|fmt|prettier|style|black|isort)"
+_TYPING = "(?:types?|typecheck|typing|tsc|mypy|(?:based)?pyright|ty)"
+_LINTING = (
+    "(?:(?:es|ox|style|py|yaml|markdown|action)?lint|linting|linters?|ruff|flake8|pep8|codespell|clippy|vet|shellcheck)"
+)
 _PATTERNS_BY_KIND = {
     CheckKind.BUILD: "build|compile",
-    CheckKind.TYPES: rf"(?:{_CHECKING} )?(?:types?|typecheck|typing|tsc|mypy|pyright)(?: .+)?|ts check|check ts",
+    CheckKind.TYPES: rf"(?:{_CHECKING} )?{_TYPING}(?: .+)?|ts check|check ts",
     CheckKind.FORMAT: rf"(?:{_CHECKING} ?)?{_FORMATTING}(?: ?{_CHECKING})?",
-    CheckKind.LINT: r"(?:check |test )?(?:(?:es|style|py)?lint|ruff|flake8|clippy|vet|shellcheck)(?: .+)?",
+    CheckKind.LINT: rf"(?:check |test )?{_LINTING}(?: .+)?",
     CheckKind.TESTS: r"tests?(?: .+)?|.+ tests?|(?:unit|integration)(?: ?tests?)?|pytest|jest|vitest|coverage",
     CheckKind.SEVERAL: r"(?:check|validate)(?: .+)?|checks|verify|ci|qa|all",
 }

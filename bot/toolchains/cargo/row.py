@@ -1,7 +1,6 @@
 """The row of cargo."""
 
 import json
-import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 
@@ -21,7 +20,6 @@ from bot.toolchains.cargo.workspace import list_declared, list_member_folders, m
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.project_command import Command
-from bot.toolchains.suites.task_files import PRE_COMMIT_FILE
 from bot.toolchains.toolchain import (
     Library,
     Link,
@@ -56,14 +54,9 @@ class Cargo(Toolchain):
             setup = (("cargo", "fetch", *(["--locked"] if _is_lock_current(files) else [])),)
         # In a workspace whose root is a package too, cargo would take only that one.
         scope = ("--workspace",) if {"workspace", "package"} <= manifest.keys() else ()
-        checks = [Check(CheckKind.TESTS, ("cargo", "test", *scope), is_default=True)]
-        mentions = " ".join((*files.names, files.texts[MANIFEST], files.texts.get(PRE_COMMIT_FILE, "")))
-        if "clippy" in mentions:
-            checks.append(Check(CheckKind.LINT, ("cargo", "clippy", *scope, "--all-targets"), is_default=True))
-        if re.search(r"rustfmt|cargo.fmt|id: fmt", mentions):
-            checks.append(Check(CheckKind.FORMAT, ("cargo", "fmt", "--all", "--check"), is_default=True))
+        tests = Check(CheckKind.TESTS, ("cargo", "test", *scope), is_default=True)
         members = list_member_folders(files) if "workspace" in manifest else []
-        return Proposal(setup=setup, checks=tuple(checks), members=tuple(members))
+        return Proposal(setup=setup, checks=(tests,), members=tuple(members))
 
     def is_install_command(self, command: Command) -> bool:
         return command[:2] == ("cargo", "fetch")

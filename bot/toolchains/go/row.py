@@ -65,14 +65,9 @@ class Go(Toolchain):
         if not (has_program("go") and patterns):
             return None
         setup = () if "vendor" in files.names else (("go", "mod", "download"),)
-        checks = [
-            Check(CheckKind.TESTS, ("go", "test", *patterns), is_default=True),
-            Check(CheckKind.LINT, ("go", "vet", *patterns), is_default=True),
-        ]
-        if any(name.startswith(".golangci.") for name in files.names) and has_program("golangci-lint"):
-            checks.append(Check(CheckKind.LINT, ("golangci-lint", "run", *patterns), is_default=True))
+        tests = Check(CheckKind.TESTS, ("go", "test", *patterns), is_default=True)
         members = tuple(folder.removeprefix("./") for folder in read_modules(files) if folder != ".")
-        return Proposal(setup=setup, checks=tuple(checks), members=members)
+        return Proposal(setup=setup, checks=(tests,), members=members)
 
     def is_install_command(self, command: Command) -> bool:
         return command[:3] == ("go", "mod", "download")

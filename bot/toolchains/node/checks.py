@@ -15,9 +15,6 @@ from bot.toolchains.unchecked import Table, as_table, get_text
 _INSTALL_HOOKS = ("install", "prepublish", "prepare")
 """The scripts that an installation runs, each with those that have ``pre`` or ``post`` before its name."""
 _TEST_FILE = re.compile(r"\.(?:test|spec)\.[cm]?[jt]sx?$|(?:^|/)__tests__/")
-_ESLINT_SETTINGS = re.compile(r"eslint\.config\.\w+|\.eslintrc(?:\.\w+)?")
-_OWN_TYPE_CHECKERS = {"vue", "nuxt", "svelte", "astro"}
-"""The frameworks whose files ``tsc`` cannot read."""
 
 
 def propose_node_commands(
@@ -77,14 +74,8 @@ def _sort_by_dependencies(members: Mapping[str, Table]) -> list[str]:
 
 
 def _list_default_checks(files: ProjectFiles, execute: Command) -> Iterator[Check]:
-    """Yield the calls of the project's tools, for when it has no script for them, or one that watches or fixes."""
+    """Yield the call of the project's test program, for when it has no script for that, or one that watches."""
     packages = {name for name, _ in list_dependencies(read_manifest(files))}
     for words in (("vitest", "run"), ("jest",)):
         if words[0] in packages and has_node_tests(files):
             yield Check(CheckKind.TESTS, (*execute, *words), is_default=True)
-    if "typescript" in packages and "tsconfig.json" in files.names and not packages & _OWN_TYPE_CHECKERS:
-        # In Vite's templates, `tsconfig.json` itself names no files.
-        project = ("-p", "tsconfig.app.json") if "tsconfig.app.json" in files.names else ()
-        yield Check(CheckKind.TYPES, (*execute, "tsc", "--noEmit", *project), is_default=True)
-    if "eslint" in packages and any(map(_ESLINT_SETTINGS.fullmatch, files.names)):
-        yield Check(CheckKind.LINT, (*execute, "eslint", "."), is_default=True)

@@ -17,6 +17,8 @@ from bot.toolchains.toolchain import ProjectFiles
 
 _MANAGERS = {"npm", "pnpm", "yarn", "bun", "uv", "poetry", "pipenv", "pdm", "hatch", "go", "cargo", "just", "task"}
 """The programs that no set-up installs, so that a script which calls one needs it on the PATH."""
+_INSTALLERS = ("uv", "uvx", "pipx", "poetry", "pdm", "hatch", "tox", "nox")
+"""The programs with which a task gets its Python packages itself."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +49,8 @@ class _Candidate:
     project: Project | None = None
     """The project whose row has proposed it. A task has none."""
     is_last_choice: bool = False
+    setup: tuple[ProjectCommand, ...] = ()
+    """The commands that install its tools, after the project's set-up."""
 
 
 class _Branches:
@@ -107,13 +111,11 @@ def select_commands(
         chosen = _choose(sorted(single, key=_rank), chosen, accepted_runs)
     tests = [candidate.command for candidate in sorted(chosen, key=lambda candidate: candidate.check.kind.value)]
     installed = [call for command in accepted.setup for call in tracer.list_calls(command, 0)]
-    setup = [
-        command
-        for project in projects
-        if _is_needed(project, chosen)
-        for command in _list_setup(project, installed, tracer)
-        if not any((command.words, command.folder) == (other.words, other.folder) for other in accepted.setup)
-    ]
+    needed = [project for project in projects if _is_needed(project, chosen)]
+    wanted = [command for project in needed for command in _list_setup(project, installed, tracer)]
+    wanted += dict.fromkeys(command for candidate in chosen for command in candidate.setup)
+    known = {(command.words, command.folder) for command in accepted.setup}
+    setup = [command for command in wanted if (command.words, command.folder) not in known]
     missing = _list_missing_programs(branches[0], projects, has_program)
     return Selection(CommandList(tuple(setup), tuple(tests)), frozenset(tracer.unread_paths), missing)
 
@@ -159,18 +161,28 @@ def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
 
 def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate | None:
     """Return a task or script so that it finds the Python packages that it needs, or ``None`` if it cannot."""
-    folders = {run.folder for run in task.runs if run.is_python_tool}
+    folders = {run.folder for run in task.runs if run.python_package}
     folders |= {call.folder for call in task.calls if get_program(call) in PYTHONS}
     if not folders:
         return task
-    programs = set(map(get_program, task.calls))
+    installs_itself = any(get_program(call) in _INSTALLERS for call in task.calls)
+    packages = set() if installs_itself else {run.python_package for run in task.runs} - {""}
     for project in projects:
         if project.proposal.task_prefix and folders == {project.folder} == {task.command.folder}:
-            command = project.place_command((*project.proposal.task_prefix, *task.command.words))
-            return replace(task, command=command, project=project)
-    if any(run.is_python_tool for run in task.runs) and programs.isdisjoint(("uv", "uvx", "poetry", "tox")):
+            return _run_in_project(task, project, packages - {"pytest"})
+    return None if packages else replace(task, is_last_choice=True)
+
+
+def _run_in_project(task: _Candidate, project: Project, packages: Collection[str]) -> _Candidate | None:
+    """Return ``task`` in the environment of ``project``, or ``None`` if its manifests lack one of ``packages``."""
+    tools = project.proposal.tools
+    if any(name not in tools for name in packages):
         return None
-    return replace(task, is_last_choice=True)
+    sources = [*dict.fromkeys(tools[name] for name in sorted(packages))]
+    options = (word for source in sources for word in source.options)
+    command = project.place_command((*project.proposal.task_prefix, *options, *task.command.words))
+    setup = tuple(project.place_command(words) for source in sources for words in source.setup)
+    return replace(task, command=command, project=project, setup=setup)
 
 
 def _only_gathers_suites(candidate: _Candidate, candidates: Sequence[_Candidate]) -> bool:
@@ -187,10 +199,10 @@ def _rank(candidate: _Candidate) -> tuple[int, int]:
     """Return the key that puts first, of two candidates that do the same, the one that should be proposed."""
     check = candidate.check
     if candidate.is_last_choice:
-        group = 5
+        group = 4
     elif check.is_default:
-        # A task seldom finds the test program as surely, but it knows better which files to lint.
-        group = 1 if check.kind is CheckKind.TESTS else 4
+        # A task seldom finds the test program as surely.
+        group = 1
     elif check.kind is CheckKind.SEVERAL:
         group = 3
     else:
@@ -255,7 +267,7 @@ def _locate_call(call: Call) -> str:
 
 
 def _list_setup(project: Project, accepted_calls: Sequence[Call], tracer: _Branches) -> list[ProjectCommand]:
-    """Return the set-up of ``project``, without its installation if the accepted set-up does that already."""
+    """Return the set-up of ``project``, unless the accepted set-up installs it already."""
     proposal = project.proposal
     programs = {words[0] for words in proposal.setup}
     is_installed = any(
@@ -266,4 +278,4 @@ def _list_setup(project: Project, accepted_calls: Sequence[Call], tracer: _Branc
     )
     has_harmless_hooks = all(tracer.is_harmless(project.place_command(hook)) for hook in proposal.hooks)
     setup = proposal.setup if has_harmless_hooks else proposal.setup_without_hooks
-    return [*map(project.place_command, (*(() if is_installed else setup), *proposal.tool_setup))]
+    return [] if is_installed else [*map(project.place_command, setup)]

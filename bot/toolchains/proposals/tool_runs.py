@@ -9,20 +9,26 @@ from bot.toolchains.project_folders import is_inside
 from bot.toolchains.proposals.programs import NODE_MANAGERS, PYTHONS, get_program, list_operands, unwrap_call
 from bot.toolchains.suites.calls import Call
 
-_PYTHON_TOOLS = ("pytest", "mypy", "pyright", "ruff check", "ruff format", "flake", "black", "isort")
+_PYTHON_LINTERS = (
+    *("mypy", "pyright", "basedpyright", "ty", "pyrefly", "ruff check", "ruff format", "flake", "black", "isort"),
+    *("pylint", "pyflakes", "pycodestyle", "pydocstyle", "bandit", "codespell", "yamllint"),
+)
 _TEST_TOOLS = (
     *("pytest", "manage.py test", "go test", "cargo test", "invoke-pester"),
     *("jest", "vitest", "mocha", "bun test", "node --test", "tsx --test"),
 )
 _TOOLS = {
-    *_PYTHON_TOOLS,
+    *_PYTHON_LINTERS,
     *_TEST_TOOLS,
     *("tsc", "eslint", "prettier", "go vet", "golangci-lint", "cargo clippy", "cargo fmt"),
+    *("xo", "standard", "semistandard", "ts-standard", "biome", "oxlint", "jshint", "stylelint", "tsd", "knip"),
+    *("markdownlint", "cspell", "shellcheck", "actionlint", "rubocop", "staticcheck", "gofmt", "svelte-check"),
 }
 """The tools that take the whole project unless their arguments name a part. ``flake`` is the name of flake8."""
 _TOOLS_BY_OTHER_NAME = {
     **dict.fromkeys(("next lint", "expo lint", "ng lint"), "eslint"),
-    "unittest": "pytest",
+    **dict.fromkeys(("unittest", "py.test"), "pytest"),
+    "markdownlint-cli": "markdownlint",
     "ruff": "ruff check",
     "vue-tsc": "tsc",
     "react-scripts test": "jest",
@@ -70,8 +76,11 @@ class ToolRun:
         return self.tool in _TOOLS and not self.is_test
 
     @property
-    def is_python_tool(self) -> bool:
-        return self.tool in _PYTHON_TOOLS or self.tool.startswith(("pylint", "bandit"))
+    def python_package(self) -> str:
+        """The package that brings the tool. It is empty unless that is pytest or a linter written in Python."""
+        if self.tool not in ("pytest", *_PYTHON_LINTERS):
+            return ""
+        return "flake8" if self.tool == "flake" else self.tool.split()[0]
 
     def has_same_tool(self, other: "ToolRun") -> bool:
         return (self.tool, self.folder) == (other.tool, other.folder)

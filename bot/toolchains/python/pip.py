@@ -11,13 +11,8 @@ from bot.system.terminal import WINDOWS
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
-from bot.toolchains.project_folders import is_inside
 from bot.toolchains.python.checks import (
-    list_declared_packages,
-    list_linters,
-    list_poetry_groups,
     list_python_checks,
-    list_test_packages,
 )
 from bot.toolchains.python.exports import (
     INDEX_SOURCE,
@@ -27,6 +22,7 @@ from bot.toolchains.python.exports import (
     merge_versions,
 )
 from bot.toolchains.python.installable import is_installable
+from bot.toolchains.python.installations import find_tool_sources, list_installations, read_requirements
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.moves import (
     UV_PYTHON,
@@ -48,13 +44,9 @@ from bot.toolchains.python.pytest_command import (
     list_subprojects,
 )
 from bot.toolchains.python.requirements import (
-    Requirement,
     get_exact_version,
     get_program_name,
     is_project_manifest,
-    list_requirements,
-    normalize_name,
-    parse_requirement,
 )
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.toolchain import (
@@ -68,7 +60,6 @@ from bot.toolchains.toolchain import (
     ResolvedPackage,
     Toolchain,
 )
-from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 
 _PYTHON_PROGRAMS = ("python3", "python", "py")
 """The names under which Python may be installed."""
@@ -87,7 +78,7 @@ class Pip(Toolchain):
     probes = dict.fromkeys(_PYTHON_PROGRAMS, ("-I", "-m", "ensurepip", "--version"))
 
     def is_used(self, files: ProjectFiles) -> bool:
-        return "uv.lock" not in files.names and (bool(_read_requirements(files)) or has_python_tests(files))
+        return "uv.lock" not in files.names and (bool(read_requirements(files)) or has_python_tests(files))
 
     def propose_commands(self, files: ProjectFiles, has_program: Callable[[str], bool]) -> Proposal | None:
         python: Command
@@ -103,21 +94,18 @@ class Pip(Toolchain):
             install = (*python, "-m", "pip", "install")
         else:
             return None
-        installations = _list_installations(files, uses_uv=uses_uv)
+        installations = list_installations(files, uses_uv=uses_uv)
         if installations is None:
             return None
         setup = [create, *((*install, *arguments) for arguments in installations)]
         if not uses_uv and any("--group" in arguments for arguments in installations):
             setup.insert(1, (*install, "--upgrade", "pip"))  # An older one knows no groups.
-        linters = list_linters(files)
         members = {*list_subprojects(files)} - {*list_separate_projects(files)} if has_python_tests(files) else ()
         return Proposal(
             setup=tuple(setup),
-            checks=list_python_checks(
-                files, test_python=python, lint_python=python, is_installed=is_installable(files)
-            ),
+            checks=list_python_checks(files, python, is_installed=is_installable(files)),
             members=tuple(sorted(members)),
-            tool_setup=((*install, *linters),) if linters else (),
+            tools=find_tool_sources(files, install, installations),
             task_prefix=python[:-1],
         )
 
@@ -128,7 +116,7 @@ class Pip(Toolchain):
     def find_pins(self, files: ProjectFiles, library: Library) -> list[Pin]:
         if any(name in files.names for name in _OTHER_LOCK_FILES):
             return []
-        requirements = [item for items in _read_requirements(files).values() for item in items]
+        requirements = [item for items in read_requirements(files).values() for item in items]
         return find_requirement_pins(self.name, requirements, files.texts, library)
 
     def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
@@ -136,7 +124,7 @@ class Pip(Toolchain):
         return find_requirement_pins(self.name, requirements, select_manifests(files, folder), library)
 
     def plan_link(self, request: LinkRequest) -> Link:
-        manifests = _read_requirements(request.files)
+        manifests = read_requirements(request.files)
         requirements = [item for items in manifests.values() for item in items]
         install_commands = [*filter(self.is_install_command, request.setup)]
         return plan_python_link(
@@ -179,16 +167,6 @@ def _find_base_python(setup: Sequence[Command]) -> Command:
     return (next((name for name in programs if Path(name).is_absolute() or Path(name).name == name), _USUAL_PYTHON),)
 
 
-def _parse_pyproject(files: ProjectFiles) -> object:
-    return parse_toml(files.texts.get("pyproject.toml", ""))
-
-
-def _read_requirements(files: ProjectFiles) -> dict[str, list[Requirement]]:
-    """Return the requirements of each manifest of the project in the root."""
-    paths = filter(is_project_manifest, sorted(files.texts))
-    return {path: list_requirements(path, files.texts[path]) for path in paths}
-
-
 def _find_environment(install_commands: Sequence[Command]) -> PythonEnvironment:
     """Return the environment into which the last of ``install_commands`` installs."""
     command = install_commands[-1] if install_commands else (_USUAL_PYTHON, "-m", "pip")
@@ -219,82 +197,3 @@ def _find_python_option(command: Command) -> str:
         if option := re.fullmatch(r"(?:--python(?:=|$)|-p=?)(.*)", word):
             return option[1] or next_word
     return ""
-
-
-def _list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] | None:
-    """Return the arguments of each ``pip install`` that the tests need, or ``None`` if pip cannot install that."""
-    pyproject = _parse_pyproject(files)
-    project = as_table(pyproject, "project")
-    extra = _choose_test_list(as_table(project, "optional-dependencies"))
-    if extra is None and "pyproject.toml" not in files.names:
-        setup_text = files.texts.get("setup.py", "") + files.texts.get("setup.cfg", "")
-        extra_match = re.search(r"""\b(tests?|testing|dev)["']?\s*[:=][^\]]*?pytest""", setup_text)
-        extra = extra_match[1] if extra_match else None
-    requirement_files = _list_requirement_files(files)
-    if not requirement_files and not project and has_python_tests(files):
-        requirement_files = _list_requirements_of_subfolder(files)
-    from_files = tuple(word for path in requirement_files for word in ("-r", path))
-    from_project: Command = ()
-    if is_installable(files):
-        from_project = ("-e", f".[{extra}]" if extra else ".")
-    elif uses_uv and project and "dependencies" not in as_list(project.get("dynamic")):
-        from_project = ("-r", "pyproject.toml", *(("--extra", extra) if extra else ()))
-    elif project.get("dependencies") and not from_files:
-        return None
-    if group := _choose_test_list(as_table(pyproject, "dependency-groups")):
-        from_project += ("--group", group)
-    if not from_files and _needs_other_packages(files, installs_project=bool(from_project)):
-        return None
-    declared = list_declared_packages(files)
-    tools = [name for name in list_test_packages(files) if name == "pytest" or name not in declared]
-    if any("--hash" in files.texts[path] for path in requirement_files):
-        # With hashes, pip takes nothing else in the same command.
-        return [*(("-r", path) for path in requirement_files), (*from_project, *tools)]
-    return [(*from_files, *from_project, *tools)]
-
-
-def _needs_other_packages(files: ProjectFiles, *, installs_project: bool) -> bool:
-    """Return whether the tests may need packages that are listed where the proposal does not look."""
-    groups = list_poetry_groups(files)
-    of_poetry = {name for group, names in groups.items() if group != "main" or not installs_project for name in names}
-    if "Pipfile" in files.names or of_poetry - {"python", "pytest"}:
-        return True
-    others = ("doc", "docs", "examples", *list_separate_projects(files))
-    return not installs_project and any(
-        requirement.package != "pytest"
-        for path, text in files.texts.items()
-        if not any(is_inside(path, folder) for folder in others)
-        for requirement in list_requirements(path, text)
-    )
-
-
-def _choose_test_list(lists: Table) -> str | None:
-    """Return the name of the extra or group that has the tests' dependencies."""
-
-    def has_pytest(name: str) -> bool:
-        requirements = (parse_requirement(str(item)) for item in as_list(lists[name]))
-        return any(item and item.name.startswith("pytest") for item in requirements)
-
-    names = [name for name in lists if normalize_name(name)]
-    for_tests = (name for name in names if name in ("test", "tests", "testing"))
-    return next(for_tests, None) or next(filter(has_pytest, names), "dev" if "dev" in names else None)
-
-
-def _list_requirements_of_subfolder(files: ProjectFiles) -> list[str]:
-    """Return the requirements of the code in a folder such as ``backend``, whose tests are in the root."""
-    others = ("doc", "docs", *list_separate_projects(files))
-    paths = (f"{folder}/requirements.txt" for folder in list_subprojects(files) if folder not in others)
-    # The requirements of two folders may not fit together.
-    return [path for path in paths if path in files.texts][:1]
-
-
-def _list_requirement_files(files: ProjectFiles) -> list[str]:
-    """Return the project's main file of requirements, and the one for its tests or else for its development."""
-
-    def find_file(words: str) -> str | None:
-        pattern = rf"requirements[/_.-]({words})\.txt|({words})[/_-]requirements\.txt"
-        paths = _read_requirements(files)
-        return next((path for path in paths if re.fullmatch(pattern, path)), None)
-
-    main = "requirements.txt" if "requirements.txt" in files.texts else find_file("base|main")
-    return [*filter(None, (main, find_file("tests?|testing") or find_file("dev")))]

@@ -4,11 +4,10 @@ import json
 from collections.abc import Callable
 from hashlib import sha256
 
-from bot.toolchains.checks import Proposal
+from bot.toolchains.checks import Proposal, ToolSource
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.checks import (
     list_declared_packages,
-    list_linters,
     list_poetry_groups,
     list_python_checks,
     list_test_packages,
@@ -48,11 +47,13 @@ class Poetry(BasicToolchain):
         lock = parse_toml(files.texts.get(_LOCK_FILE, ""))
         is_outdated = lock and as_table(lock, "metadata").get("content-hash") != _hash_dependencies(pyproject)
         declared = list_declared_packages(files)
-        undeclared = [name for name in (*list_test_packages(files), *list_linters(files)) if name not in declared]
+        setup = [("poetry", "lock"), install] if is_outdated else [install]
+        if undeclared := [name for name in list_test_packages(files) if name not in declared]:
+            setup.append((*_PYTHON, "-m", "pip", "install", *undeclared))
         return Proposal(
-            setup=(("poetry", "lock"), install) if is_outdated else (install,),
-            checks=list_python_checks(files, test_python=_PYTHON, lint_python=_PYTHON, is_installed=is_installed),
-            tool_setup=((*_PYTHON, "-m", "pip", "install", *undeclared),) if undeclared else (),
+            setup=tuple(setup),
+            checks=list_python_checks(files, _PYTHON, is_installed=is_installed),
+            tools=dict.fromkeys(declared, ToolSource()),
             task_prefix=("poetry", "run"),
             # Otherwise each checkout would leave an environment in the user's cache.
             variables=(("POETRY_VIRTUALENVS_IN_PROJECT", "true"),),

@@ -5,10 +5,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.changed_files import accepts_each_change
-from bot.toolchains.checks import Proposal
+from bot.toolchains.checks import Proposal, ToolSource
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.checks import list_linters, list_python_checks, list_test_packages
+from bot.toolchains.python.checks import list_python_checks, list_test_packages
 from bot.toolchains.python.exports import INDEX_SOURCE, changes_only_required_packages, list_required_packages
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.moves import GIT_VARIABLES
@@ -62,7 +62,9 @@ class Uv(Toolchain):
         sources = (package.source for package in packages if package.is_own)
         has_members = len(as_list(as_table(_parse_lock(files), "manifest").get("members"))) > (project is not None)
         members = tuple(source for source in sources if source != ".") if has_members else ()
-        pytest_options = _find_install_options(files, project, "pytest")
+        settings = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
+        default_groups = settings.get("default-groups", ["dev"])
+        pytest_options = _find_install_options(default_groups, project, "pytest")
         is_current = project is None or _is_lock_current(files, project)
         sync = (
             *("uv", "sync"),
@@ -74,15 +76,15 @@ class Uv(Toolchain):
         # The runner undoes what the set-up writes. What these commands write when an agent runs them is published.
         run = ("uv", "run") if is_current else ("uv", "run", "--frozen")
         test_run = run + _join_options(("--with", name) for name in list_test_packages(files) if name not in installed)
-        lint_run = run + _join_options(_find_run_options(files, project, linter) for linter in list_linters(files))
         checks = list_python_checks(
             files,
-            test_python=(*test_run, "python"),
-            lint_python=(*lint_run, "python"),
+            (*test_run, "python"),
             is_installed=project is not None and project.source_kind == "editable",
             members=members,
         )
-        return Proposal(setup=(sync,), checks=checks, members=members, task_prefix=lint_run)
+        options = {package.name: _find_install_options(default_groups, project, package.name) for package in packages}
+        tools = {name: ToolSource(found) for name, found in options.items() if found is not None}
+        return Proposal(setup=(sync,), checks=checks, members=members, task_prefix=run, tools=tools)
 
     def is_install_command(self, command: Command) -> bool:
         return get_program_name(command) == "uv" and not {"sync", "install"}.isdisjoint(command)
@@ -190,13 +192,7 @@ def _join_options(options: Iterable[Command]) -> Command:
     return tuple(word for option in dict.fromkeys(options) for word in option)
 
 
-def _find_run_options(files: ProjectFiles, project: LockedPackage | None, tool: str) -> Command:
-    """Return the options with which ``uv run`` has ``tool``, in the locked version if there is one."""
-    options = _find_install_options(files, project, tool)
-    return ("--with", tool) if options is None else options
-
-
-def _find_install_options(files: ProjectFiles, project: LockedPackage | None, tool: str) -> Command | None:
+def _find_install_options(default_groups: object, project: LockedPackage | None, tool: str) -> Command | None:
     """Return the options with which uv installs ``tool``, or ``None`` if the project does not ask for it."""
     entry = project.entry if project else {}
 
@@ -209,13 +205,11 @@ def _find_install_options(files: ProjectFiles, project: LockedPackage | None, to
         names = [name for name in table if name == normalize_name(name) and has_tool(table[name])]
         return sorted(filter(None, names), key=lambda name: "test" not in name)
 
-    settings = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
-    default_groups = settings.get("default-groups", ["dev"])
     groups = list_with_tool("dev-dependencies")
-    if groups and (default_groups == "all" or groups[0] in as_list(default_groups)):
+    if groups and (default_groups == "all" or any(group in as_list(default_groups) for group in groups)):
         return ()
     if groups:
-        return "--group", groups[0]
+        return (f"--group={groups[0]}",)
     if extras := list_with_tool("optional-dependencies"):
-        return "--extra", extras[0]
+        return (f"--extra={extras[0]}",)
     return () if has_tool(entry.get("dependencies")) else None

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from bot.toolchains.project_command import ProjectCommand, place_in_root
+from bot.toolchains.project_command import place_in_root
 from bot.toolchains.proposals.selection import CommandList
 from tests.toolchains.proposals.harness import list_setup, list_tests, propose, select, write_package
 
@@ -46,13 +46,13 @@ def test_each_check_among_the_scripts_is_proposed_once_and_after_the_build(scrip
     assert all(command.variables == (("CI", "true"),) for command in (*commands.setup, *commands.test))
 
 
-def test_tool_is_called_directly_if_its_script_watches_or_fixes():
+def test_test_program_is_called_directly_if_its_script_watches_but_no_linter_is():
     tools = dict.fromkeys(("jest", "eslint", "typescript"), "*")
     package = write_package({"test": "jest --watch", "lint": "eslint --fix"}, devDependencies=tools)
 
     tests = list_tests({"package.json": package, "a.test.ts": "", "tsconfig.json": "", "eslint.config.js": ""})
 
-    assert tests == ["npm exec --no -- jest", "npm exec --no -- tsc --noEmit", "npm exec --no -- eslint ."]
+    assert tests == ["npm exec --no -- jest"]
 
 
 def test_projects_in_subfolders_get_commands_unless_they_are_examples_or_copies():
@@ -107,22 +107,19 @@ def test_workspace_is_installed_once_and_each_check_of_a_member_runs_once():
             {".pre-commit-config.yaml": "repos: [{repo: local, hooks: [{id: check-links, entry: ./links}]}]"},
             "pre-commit run --all-files check-links",
         ),
-        ({"Makefile": "test:\n\tgo test -v ./...\n", "go.mod": "module a"}, "go test ./...; go vet ./..."),
+        ({"Makefile": "test:\n\tgo test -v ./...\n", "go.mod": "module a"}, "go test ./..."),
         (
             {"Cargo.toml": '[workspace]\nmembers = ["a"]\n[package]', "a/Cargo.toml": "", "rustfmt.toml": ""},
-            "cargo test --workspace; cargo fmt --all --check",
+            "cargo test --workspace",
         ),
-        (
-            {"a.py": "", "pyproject.toml": "[tool.mypy]\n[tool.ruff.format]"},
-            f"{PYTHON} -m mypy .; {PYTHON} -m ruff check --no-fix .; {PYTHON} -m ruff format --check .",
-        ),
+        ({"a.py": "", "pyproject.toml": "[tool.mypy]\n[tool.ruff.format]", "requirements-dev.txt": "black"}, ""),
         (
             {"test_a.py": PYTHON_TEST, "Makefile": "test:\n\tpytest -x\nlint:\n\truff check a\nformat:\n\tblack .\n"},
-            f"{PYTHON} -m pytest -q; uv run --no-project make lint; {PYTHON} -m black --check .",
+            f"{PYTHON} -m pytest -q",
         ),
         (
-            {"a.py": "", "requirements.txt": "black", ".pre-commit-config.yaml": "repos: [{hooks: [{id: flake8}]}]"},
-            f"{PYTHON} -m flake8 --extend-exclude=.venv .",
+            {"test_a.py": PYTHON_TEST, "tool/pyproject.toml": '[project]\ndependencies = ["six"]'},
+            f"{PYTHON} -m pytest -q",
         ),
         ({"test_a.py": PYTHON_TEST, "Makefile": "test:\n\tpython -m unittest\n"}, f"{PYTHON} -m pytest -q"),
         ({"test_a.py": PYTHON_TEST, "package.json": write_package({"test": "pytest"})}, f"{PYTHON} -m pytest -q"),
@@ -211,7 +208,7 @@ VENV = "uv venv --allow-existing"
         ({"pyproject.toml": POETRY, "shop/__init__.py": ""}, "poetry install"),
         (
             {"pyproject.toml": f"{POETRY}[tool.ruff]", "poetry.lock": '[metadata]\ncontent-hash = "old"'},
-            "poetry lock; poetry install --no-root; poetry run python -m pip install ruff",
+            "poetry lock; poetry install --no-root",
         ),
         ({"pytest.ini": "addopts = --cov"}, f"{VENV}; uv pip install pytest pytest-cov"),
         ({"api/requirements.txt": "flask"}, f"{VENV}; uv pip install -r api/requirements.txt pytest"),
@@ -227,11 +224,11 @@ def test_python_setup_copes_with_outdated_locks_undeclared_tools_and_broken_pack
 
 
 def test_command_that_an_agent_runs_too_does_not_renew_an_outdated_lock_file():
-    texts = {"pyproject.toml": f'{PROJECT}dependencies = ["six"]\n[tool.mypy]', "uv.lock": UV_LOCK}
+    texts = {"pyproject.toml": f'{PROJECT}dependencies = ["six"]', "uv.lock": UV_LOCK}
 
     tests = list_tests(texts | {"test_a.py": PYTHON_TEST})
 
-    assert [test.split()[:3] for test in tests] == [["uv", "run", "--frozen"]] * 2
+    assert [test.split()[:3] for test in tests] == [["uv", "run", "--frozen"]]
 
 
 def test_only_what_the_accepted_commands_do_not_run_is_offered():
@@ -258,18 +255,30 @@ def test_task_is_not_proposed_without_the_python_packages_that_it_needs():
     assert (selection.commands, selection.missing_programs) == (CommandList(), ("poetry",))
 
 
-def test_linter_is_installed_after_a_python_setup_that_was_accepted_earlier():
-    texts = {"ruff.toml": "", "test_a.py": PYTHON_TEST}
-    accepted = CommandList(place_in_root(("uv", "pip", "install", "pytest")), (ProjectCommand(("pytest", "tests")),))
+LINT_GROUP = f'{PROJECT}[dependency-groups]\nlint = ["ruff"]'
+LOCKED_RUFF = f'{UV_LOCK}dev-dependencies.lint = [{{name = "ruff"}}]\n[[package]]\nname = "ruff"\nsource.registry = "a"'
 
-    assert list_setup(texts, accepted=accepted) == ["uv pip install ruff"]
-    assert list_tests(texts, accepted=accepted) == [f"{PYTHON} -m ruff check --no-fix ."]
+
+@pytest.mark.parametrize(
+    ("texts", "last_setup", "start"),
+    [
+        ({"requirements-dev.txt": "ruff==0.6"}, "uv pip install -r requirements-dev.txt pytest", "uv run --no-project"),
+        ({"requirements-lint.txt": "ruff==0.6"}, "uv pip install -r requirements-lint.txt", "uv run --no-project"),
+        ({"pyproject.toml": LINT_GROUP}, "uv pip install --group lint", "uv run --no-project"),
+        ({"pyproject.toml": LINT_GROUP, "uv.lock": LOCKED_RUFF}, "uv sync", "uv run --frozen --group=lint"),
+        ({"pyproject.toml": f'{POETRY}ruff = "0.6"'}, "poetry install --no-root", "poetry run"),
+    ],
+)
+def test_linter_of_a_task_comes_from_the_list_that_the_project_has_it_in(texts, last_setup, start):
+    texts = texts | {"Makefile": "lint:\n\truff check a\n"}
+
+    assert (list_setup(texts)[-1], list_tests(texts)) == (last_setup, [f"{start} make lint"])
 
 
 def test_branch_of_a_plan_adds_commands_but_keeps_the_setup_of_the_default_branch():
     plan = {"package.json": JEST, "package-lock.json": "{}", "api/go.mod": "module a"}
 
-    assert list_tests({"README.md": ""}, plan) == ["npm test", "go test ./... (in api)", "go vet ./... (in api)"]
+    assert list_tests({"README.md": ""}, plan) == ["npm test", "go test ./... (in api)"]
     assert list_setup({"package.json": "{}"}, plan) == ["npm install --no-package-lock", "go mod download (in api)"]
 
 
