@@ -1,0 +1,225 @@
+"""Holds the files that a commit changes against their earlier versions, without a checkout and without a command.
+
+The rules are in ``bot/toolchains/file_checks/``.
+"""
+
+import asyncio
+import posixpath
+from collections import Counter
+from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
+from contextlib import aclosing
+from typing import NamedTuple
+
+from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
+from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
+from bot.runner.git.program import Git
+from bot.system.limited_process import LimitedProcess, LimitExceeded
+from bot.toolchains.file_checks.contents import check_content
+from bot.toolchains.file_checks.dead_links import FileTree, LinkCheck
+from bot.toolchains.file_checks.file_kinds import has_binary_suffix, is_document
+from bot.toolchains.file_checks.garbling import GarbledWord
+from bot.toolchains.file_checks.link_targets import strip_delimiters
+from bot.toolchains.file_checks.real_links import locate_real_links
+from bot.toolchains.file_checks.text_file import BeyondLimits, decode_file, is_markdown
+
+MAX_FILE_BYTES = 5_000_000
+MAX_SECONDS_PER_FILE = 10
+MAX_SECONDS = 300
+"""The time after which the remaining files are left unchecked."""
+_BATCH_BYTES = 8_000_000
+_MAX_RENAME_CANDIDATES = 1000
+"""Git compares each new file with each deleted one. Above this number, it pairs only equal contents and names."""
+_FILE_MODE_PREFIX = "100"
+"""Symbolic links and submodules have other modes."""
+_EXECUTABLE_MODE = "100755"
+
+
+class _Versions(NamedTuple):
+    """A file before and after the change. The id of a side that it lacks is empty."""
+
+    old_path: str
+    old_id: str
+    path: str
+    new_id: str
+
+
+_Contents = tuple[_Versions, bytes, bytes]
+
+
+async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
+    """Return the faults that ``commit`` has in its files, and ``before`` had not. Raises Outage and OSError."""
+    changes = await read_diff(git, before, commit)
+    former_paths = await _read_former_paths(git, before, commit, changes.values())
+    files = [
+        _pair_versions(changes[former_paths.get(path, path)], change)
+        for path, change in changes.items()
+        if change.new_mode.startswith(_FILE_MODE_PREFIX) and not has_binary_suffix(path)
+    ]
+    deleted_paths = {path for path, change in changes.items() if change.new_mode == ABSENT_MODE}
+    async with aclosing(LimitedProcess(MAX_SECONDS_PER_FILE)) as process:
+        inspection = _Inspection(git, process)
+        await inspection.check_contents(files)
+        if inspection.garbled:  # The words may come from a file that was deleted.
+            sources = (changes[path] for path in deleted_paths - {*former_paths.values()})
+            await inspection.check_contents([_pair_versions(change, change) for change in sources])
+        documents = [file for file in files if is_markdown(file.path)]
+        if documents or deleted_paths:
+            listing = await git("ls-tree", "-r", "-z", commit)
+            links, unchanged = await asyncio.to_thread(_parse_tree, listing, changes)
+            await inspection.check_links(links, [*documents, *unchanged] if deleted_paths else documents)
+    faults = inspection.list_faults()
+    return FileCheck(
+        checked_count=len(inspection.checked - inspection.unchecked),
+        broken=tuple(faults[:MAX_PROOF_ROWS]),
+        broken_count=len(faults),
+        unchecked=tuple(sorted(inspection.unchecked)[:MAX_PROOF_ROWS]),
+        unchecked_count=len(inspection.unchecked),
+        changes_only_documents=await asyncio.to_thread(all, map(_changes_document, changes.values())),
+    )
+
+
+class _Inspection:
+    """Reads files in batches, and collects what the rules say about them."""
+
+    def __init__(self, git: Git, process: LimitedProcess) -> None:
+        self._git = git
+        self._process = process
+        self._clock = asyncio.get_running_loop().time
+        self._deadline = self._clock() + MAX_SECONDS
+        self._faults: list[BrokenFile] = []
+        self._removed_words: Counter[str] = Counter()
+        self.garbled: dict[str, list[GarbledWord]] = {}
+        self.checked: set[str] = set()
+        self.unchecked: set[str] = set()
+
+    async def check_contents(self, files: Sequence[_Versions]) -> None:
+        async for batch in self._read_batches(files):
+            for file, old, new in batch:
+                try:
+                    self._check_deadline()
+                    result = await self._process.call(check_content, file.old_path, old, file.path, new)
+                except LimitExceeded:
+                    self._leave_unchecked(file)
+                    continue
+                self._faults += result.faults
+                self._removed_words.update(result.garbling.removed)
+                if result.garbling.added:
+                    self.garbled[file.path] = result.garbling.added
+                if result.is_beyond_limits:
+                    self._leave_unchecked(file)
+                elif result.is_text and file.new_id:
+                    self.checked.add(file.path)
+
+    async def check_links(self, links: LinkCheck, files: Sequence[_Versions]) -> None:
+        async for batch in self._read_batches(files):
+            for file, text, targets in await asyncio.to_thread(self._find_suspects, links, batch):
+                try:
+                    self._check_deadline()
+                    lines = await self._process.call(locate_real_links, text, targets)
+                except LimitExceeded:
+                    self._leave_unchecked(file)
+                    continue
+                for target, line in lines.items():
+                    self._faults.append(BrokenFile(file.path, FileFault.DEAD_LINK, line, strip_delimiters(target)))
+
+    def list_faults(self) -> list[BrokenFile]:
+        """List all faults, with the first garbled word of each file that has not merely come from another one."""
+        faults = list(self._faults)
+        for path, words in self.garbled.items():
+            if first := next((found for found in words if found.word not in self._removed_words), None):
+                faults.append(BrokenFile(path, FileFault.GARBLED, first.line, first.word))
+        # Many dead links must not push a file that does not parse out of the list.
+        return sorted(faults, key=lambda fault: (fault.fault is FileFault.DEAD_LINK, fault.path, fault.line))
+
+    def _find_suspects(self, links: LinkCheck, batch: Iterable[_Contents]) -> list[tuple[_Versions, str, set[str]]]:
+        """Return the files that seem to have new dead links, each with its text and their targets."""
+        suspects = []
+        for file, old_content, content in batch:
+            new = decode_file(file.path, content)
+            old = new if file[:2] == file[2:] else decode_file(file.old_path, old_content)
+            try:
+                self._check_deadline()
+                if new and (targets := links.find_dead_targets(old, new)):
+                    suspects.append((file, new.text, targets))
+            except (BeyondLimits, LimitExceeded):
+                self._leave_unchecked(file)
+        return suspects
+
+    async def _read_batches(self, files: Sequence[_Versions]) -> AsyncIterator[list[_Contents]]:
+        sizes = await read_blob_sizes(self._git, _list_ids(files))
+        batches: list[list[_Versions]] = []
+        room_bytes = 0
+        for file in files:
+            old_bytes, new_bytes = sizes.get(file.old_id, 0), sizes.get(file.new_id, 0)
+            if max(old_bytes, new_bytes) > MAX_FILE_BYTES:
+                self._leave_unchecked(file)
+                continue
+            if room_bytes <= 0:
+                batches.append([])
+                room_bytes = _BATCH_BYTES
+            batches[-1].append(file)
+            room_bytes -= old_bytes + new_bytes
+        for batch in batches:
+            contents = await read_blob_contents(self._git, _list_ids(batch))
+            yield [(file, contents.get(file.old_id, b""), contents.get(file.new_id, b"")) for file in batch]
+
+    def _check_deadline(self) -> None:
+        if self._clock() > self._deadline:
+            raise LimitExceeded
+
+    def _leave_unchecked(self, file: _Versions) -> None:
+        if file.new_id:
+            self.unchecked.add(file.path)
+
+
+async def _read_former_paths(git: Git, before: str, commit: str, changes: Collection[FileChange]) -> dict[str, str]:
+    """Return the former path of each file that was moved."""
+    added = [change.path for change in changes if change.is_new]
+    deleted = [change.path for change in changes if change.new_mode == ABSENT_MODE]
+    if not added or not deleted:
+        return {}
+    options = ("-r", "-z", "--name-status", "--find-renames", f"-l{_MAX_RENAME_CANDIDATES}", "--diff-filter=R")
+    fields = (await git("diff-tree", *options, before, commit)).split("\0")
+    former_paths = dict(zip(fields[2::3], fields[1::3], strict=True))
+    # Git finds no likeness in a short file, or in one that has another encoding now.
+    paths_by_name = {posixpath.basename(path): path for path in sorted({*deleted} - {*former_paths.values()})}
+    for path in added:
+        if path not in former_paths and (former_path := paths_by_name.pop(posixpath.basename(path), None)):
+            former_paths[path] = former_path
+    return former_paths
+
+
+def _pair_versions(old: FileChange, new: FileChange) -> _Versions:
+    old_id = old.old_id if old.old_mode.startswith(_FILE_MODE_PREFIX) else ""
+    return _Versions(old.path, old_id, new.path, new.new_id if new.has_content else "")
+
+
+def _list_ids(files: Iterable[_Versions]) -> Collection[str]:
+    return dict.fromkeys(object_id for file in files for object_id in (file.old_id, file.new_id) if object_id)
+
+
+def _parse_tree(listing: str, changes: Mapping[str, FileChange]) -> tuple[LinkCheck, list[_Versions]]:
+    """Return the check of links for the commit that ``ls-tree`` has listed, and its unchanged Markdown files."""
+    after = {}
+    unchanged = []
+    for row in listing.split("\0")[:-1]:
+        header, _, path = row.partition("\t")
+        after[path] = is_opaque = not header.startswith(_FILE_MODE_PREFIX)
+        if is_markdown(path) and not is_opaque and path not in changes:
+            object_id = header.rpartition(" ")[2]
+            unchanged.append(_Versions(path, object_id, path, object_id))
+    before = dict(after)
+    for path, change in changes.items():
+        if change.is_new:
+            del before[path]
+        else:
+            before[path] = not change.old_mode.startswith(_FILE_MODE_PREFIX)
+    return LinkCheck(FileTree(before), FileTree(after)), unchanged
+
+
+def _changes_document(change: FileChange) -> bool:
+    modes = {change.old_mode, change.new_mode} - {ABSENT_MODE}
+    is_plain = all(mode.startswith(_FILE_MODE_PREFIX) for mode in modes)
+    # A disk of Windows may mark each file as executable. Markdown is no program all the same.
+    is_program = _EXECUTABLE_MODE in modes and not is_markdown(change.path)
+    return is_plain and not is_program and is_document(change.path)

@@ -1,0 +1,74 @@
+"""Parses Markdown to tell real links from what only looks like one, in code, comments or unused definitions.
+
+The parser may hang on a hostile file, so call this module in a process that has limits.
+"""
+
+import re
+from collections.abc import Collection, Iterator
+from functools import cache
+
+from markdown_it import MarkdownIt
+
+from bot.toolchains.file_checks.front_matter import find_front_matter
+from bot.toolchains.file_checks.link_targets import TARGET
+
+_MARK = "ecos-link-"
+_HIDDEN_HTML = re.compile(r"<!--.*?(?:-->|\Z)|<(script|style|textarea)\b.*?(?:</\1|\Z)", re.DOTALL | re.IGNORECASE)
+_HTML_TAG = re.compile(r"<[a-zA-Z][^<>]*>")
+_HTML_ADDRESS = re.compile(r"""\s(?:href|src)=\s*["']?([^\s"'>]+)""", re.IGNORECASE)
+
+
+def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
+    """Return the first line of each of ``targets`` that a reader of ``text`` can follow, in the order of the lines.
+
+    The line of a link by reference is that of its definition.
+    """
+    # The parser knows no lines inside of a paragraph. So each place gets a target of its own.
+    places: dict[str, tuple[str, int]] = {}
+    front_matter = find_front_matter(text)
+    position = text.index("\n") + 1 + len(front_matter.text) if front_matter else 0
+    line = text.count("\n", 0, position) + 1
+    pieces = []
+    for match in TARGET.finditer(text, position):
+        if match[1] in targets and not _is_footnote(match):
+            line += text.count("\n", position, match.start(1))
+            mark = f"{_MARK}{len(places)}"
+            places[mark] = match[1], line
+            pieces += [text[position : match.start(1)], f'"{mark}"' if match[0][0] == "=" else mark]
+            position = match.end(1)
+    addresses = set(_iter_addresses("".join([*pieces, text[position:]])))
+    lines: dict[str, int] = {}
+    for mark, (target, line) in places.items():
+        if mark in addresses:
+            lines.setdefault(target, line)
+    return lines
+
+
+def _is_footnote(match: re.Match[str]) -> bool:
+    label = match.string[max(match.start() - 100, 0) : match.start()].rpartition("[")[2]
+    return match[0].startswith("]:") and label.startswith("^")
+
+
+@cache
+def _build_parser() -> MarkdownIt:
+    return MarkdownIt("commonmark").enable("table").disable("inline")
+
+
+def _iter_addresses(text: str) -> Iterator[object]:
+    parser = _build_parser()
+    definitions: dict[str, object] = {}
+    blocks = parser.parse(text, definitions)
+    has_marked_definition = _MARK in repr(definitions)
+    for block in blocks:
+        if block.type == "html_block":
+            yield from _iter_html_addresses(block.content)
+        elif block.type == "inline" and (_MARK in block.content or (has_marked_definition and "[" in block.content)):
+            for token in parser.inline.parse(block.content, parser, definitions, []):
+                if token.type == "html_inline":
+                    yield from _iter_html_addresses(token.content)
+                yield token.attrs.get("href") or token.attrs.get("src")
+
+
+def _iter_html_addresses(html: str) -> Iterator[str]:
+    for tag in _HTML_TAG.findall(_HIDDEN_HTML.sub("", html)):
+        yield from _HTML_ADDRESS.findall(tag)

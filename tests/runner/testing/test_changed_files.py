@@ -1,0 +1,120 @@
+"""The check of changed files, on real git and with its real process."""
+
+import asyncio
+import subprocess
+from collections.abc import Mapping
+from pathlib import Path
+
+import pytest
+
+from bot.lab.git_hosting.repositories import plain_environment
+from bot.record.proof import MAX_PROOF_ROWS, FileCheck
+from bot.runner.git.program import Git
+from bot.runner.testing.changed_files import MAX_FILE_BYTES, check_changed_files
+
+pytestmark = pytest.mark.slow
+
+Files = Mapping[str, str | bytes | tuple[str, str]]
+"""The content of each path, or its mode and content."""
+PROSE = "".join(f"Line {number} of a longer text.\n" for number in range(20))
+
+
+def check(folder: Path, before: Files, after: Files) -> FileCheck:
+    stream = b""
+    for branch, files in (("before", before), ("after", after)):
+        stream += f"commit refs/heads/{branch}\ncommitter Ann <ann@example.org> 0 +0000\ndata 0\n".encode()
+        for path, file in files.items():
+            mode, text = file if isinstance(file, tuple) else ("100644", file)
+            content = text.encode() if isinstance(text, str) else text
+            if mode == "160000":
+                stream += f"M {mode} {text!s} {path}\n".encode()
+            else:
+                stream += f"M {mode} inline {path}\ndata {len(content)}\n".encode() + content + b"\n"
+    git = Git.from_user_environment(plain_environment()).in_folder(folder)
+    subprocess.run(["git", "init", "--quiet", "--bare"], cwd=folder, env=git.environment, check=True)
+    subprocess.run(["git", "fast-import", "--quiet"], input=stream, cwd=folder, env=git.environment, check=True)
+    return asyncio.run(check_changed_files(git, "before", "after"))
+
+
+def list_faults(result: FileCheck) -> list[str]:
+    return [f"{file.path}:{file.line} {file.fault}" for file in result.broken]
+
+
+def test_each_kind_of_fault_is_named_with_file_and_line(tmp_path: Path) -> None:
+    before = {
+        "a.py": "x = 1\n",
+        "b.txt": "été\n",
+        "c.md": "# Titre\nété\n",
+        "é.md": "\n\n[a](old/d.md)",
+        "old/d.md": "",
+    }
+    after: Files = {"a.py": "\nx = (\n", "b.txt": "été\n".encode("cp1252"), "c.md": "# Titre\nÃ©tÃ©\n"}
+
+    result = check(tmp_path, before, {**after, "é.md": before["é.md"]})
+
+    assert list_faults(result) == ["a.py:2 does-not-parse", "b.txt:1 not-utf-8", "c.md:2 garbled", "é.md:3 dead-link"]
+    assert (result.checked_count, result.unchecked, result.changes_only_documents) == (3, (), False)
+
+
+def test_empty_change_has_only_documents(tmp_path: Path) -> None:
+    assert check(tmp_path, {"a.py": "("}, {"a.py": "("}) == FileCheck(changes_only_documents=True)
+
+
+def test_moved_file_keeps_its_old_faults_and_gets_those_of_its_links(tmp_path: Path) -> None:
+    page = f"[dead](no.md)\n[alive](LICENSE)\n{PROSE}"
+    before = {"a.json": f"{{{PROSE}", "short.yml": "[", "page.md": page, "LICENSE": ""}
+    after = {"b.json": f"{{{PROSE}!", "data/short.yml": "[1", "docs/other.md": page, "LICENSE": ""}
+
+    result = check(tmp_path, before, after)
+
+    assert list_faults(result) == ["docs/other.md:2 dead-link"]
+    assert result.changes_only_documents
+
+
+def test_garbled_word_that_comes_from_another_file_is_no_fault(tmp_path: Path) -> None:
+    before = {"a.md": "cafÃ©\n", "gone.md": f"thÃ©\n{PROSE}"}
+
+    assert check(tmp_path, before, {"a.md": "", "b.md": "Un cafÃ© ou un thÃ©\n"}).broken == ()
+
+
+def test_binary_files_links_submodules_and_lfs_pointers_are_left_alone(tmp_path: Path) -> None:
+    after: Files = {
+        "a.json": "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n",
+        "link.json": ("120000", "a.json"),
+        "module.xml": ("160000", "1" * 40),
+        "image.dat": b"\0\xff\xfe",
+        "large.png": b"\0" * (MAX_FILE_BYTES + 1),
+        "README.md": "[a](module.xml/docs/a.md) [b](link.json)",
+    }
+
+    assert check(tmp_path, {"a.json": "{}"}, after) == FileCheck(checked_count=1)
+
+
+def test_files_beyond_the_limits_are_named_and_the_others_are_still_checked(tmp_path: Path) -> None:
+    entities = "".join(f'<!ENTITY e{level + 1} "{f"&e{level};" * 10}">' for level in range(12))
+    hostile = {
+        "deep.json": "[" * 500_000,
+        "deep.py": "x = " + "-" * 500_000 + "1",
+        "deep.toml": "a = " + "[" * 500_000,
+        "deep.yml": "[" * 500_000,
+        "large.md": "a" * (MAX_FILE_BYTES + 1),
+        "laughs.xml": f'<!DOCTYPE a [<!ENTITY e0 "ha">{entities}]><a>&e12;</a>',
+    }
+
+    result = check(tmp_path, {}, {**hostile, "z.json": "{"})
+
+    assert result.unchecked == tuple(hostile)
+    assert (list_faults(result), result.checked_count) == (["z.json:1 does-not-parse"], 1)
+
+
+def test_long_list_of_faults_is_cut_and_counted(tmp_path: Path) -> None:
+    links = "".join(f"[a]({number}.md)\n" for number in range(MAX_PROOF_ROWS))
+
+    result = check(tmp_path, {}, {"a.md": links, "z.json": "{"})
+
+    assert (len(result.broken), result.broken_count) == (MAX_PROOF_ROWS, MAX_PROOF_ROWS + 1)
+    assert result.broken[0].path == "z.json"
+
+
+def test_executable_file_is_no_document(tmp_path: Path) -> None:
+    assert not check(tmp_path, {}, {"news": ("100755", "#!/bin/sh\n")}).changes_only_documents
