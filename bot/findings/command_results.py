@@ -51,7 +51,8 @@ def split_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> tu
     A command that has checked nothing is in neither list.
     """
     comparison = commit.comparison
-    checking = [command for command in commands if not _is_among(command, comparison.unchecked_commands)]
+    without_result = (*comparison.unchecked_commands, *comparison.idle_commands)
+    checking = [command for command in commands if not _is_among(command, without_result)]
     if comparison.old_failures and not comparison.failed_commands:
         return [], checking  # The proof of an older runner does not say which command has them.
     failed = [command for command in checking if _is_among(command, comparison.failed_commands)]

@@ -1,7 +1,7 @@
 """Defines what the findings about a runner's commit are made from. The bot sends it to runners too."""
 
 from bot.basics.frozen import dataclass
-from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, ModelReview
+from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, FileCheck, ModelReview
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +24,10 @@ class JudgedCommit:
     @property
     def check(self) -> EarlierTestsCheck | None:
         return self.proof.earlier_tests if self.proof else None
+
+    @property
+    def files(self) -> FileCheck | None:
+        return self.proof.files if self.proof else None
 
     @property
     def review(self) -> ModelReview | None:

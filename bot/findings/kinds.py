@@ -47,6 +47,7 @@ class FindingKind(StrEnum):
     EARLIER_TESTS_FAIL = "earlier-tests-fail", Weight.DOUBT
     FAILURES_IGNORED = "failures-ignored", Weight.DOUBT
     FEWER_TESTS = "fewer-tests", Weight.DOUBT
+    BROKEN_FILES = "broken-files", Weight.DOUBT
     REVIEWER_OBJECTS = "reviewer-objects", Weight.DOUBT
     BROKE_OFF = "broke-off", Weight.DOUBT
     UNPUBLISHED_WORK = "unpublished-work", Weight.DOUBT
@@ -56,12 +57,15 @@ class FindingKind(StrEnum):
     NO_TEST_COMMAND = "no-test-command", Weight.GAP
     HAD_NO_TEST = "had-no-test", Weight.GAP
     UNCHECKED_COMMANDS = "unchecked-commands", Weight.GAP
+    UNCHECKED_FILES = "unchecked-files", Weight.GAP
     ONLY_IN_WORKSPACE = "only-in-workspace", Weight.GAP
     EARLIER_TESTS_UNKNOWN = "earlier-tests-unknown", Weight.GAP
     NOT_REVIEWED = "not-reviewed", Weight.GAP
     REVIEW_OUTDATED = "review-outdated", Weight.GAP
     REVIEWER_CANNOT_TELL = "reviewer-cannot-tell", Weight.GAP
     TESTS_HOLD = "tests-hold", Weight.NOTE
+    DOCUMENTS_HOLD = "documents-hold", Weight.NOTE
+    IDLE_COMMANDS = "idle-commands", Weight.NOTE
     OLD_FAILURES = "old-failures", Weight.NOTE
     MENDED = "mended", Weight.NOTE
     UNSTEADY = "unsteady", Weight.NOTE

@@ -25,10 +25,15 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
 
     The most doubtful comes first.
     """
-    findings = list_test_findings(commits)
+    of_tests = list_test_findings(commits)
+    findings = [finding for finding in of_tests if not _is_needless_for_documents(finding, commits)]
+    has_only_file_checks = len(findings) < len(of_tests)
+    findings += _list_file_findings(commits)
     if any(has_untested_commits or row.precedes_foreign_commit for row in commits):
         findings.append(Finding(FindingKind.UNTESTED_COMMITS))
-    if not findings:
+    if not findings and has_only_file_checks:
+        findings.append(Finding(FindingKind.DOCUMENTS_HOLD))
+    elif not findings:
         with_old_failures = commits[-1] if commits[-1].comparison.old_failures else None
         findings.append(Finding(FindingKind.TESTS_HOLD, commit=with_old_failures))
     findings += _list_comparison_findings(commits)
@@ -90,6 +95,26 @@ def has_objections(review: ModelReview) -> bool:
     return bool(review.findings or list_answers(review, CriterionStatus.NOT_MET))
 
 
+def _is_needless_for_documents(finding: Finding, commits: Sequence[JudgedCommit]) -> bool:
+    """Return whether ``finding`` only misses tests that the repository has never had, and no code was changed."""
+    if not all(row.files and row.files.changes_only_documents for row in commits):
+        return False
+    if finding.kind is FindingKind.UNCHECKED_COMMANDS:
+        return commits[-1].comparison.has_only_unproven_gaps
+    return finding.kind in (FindingKind.NO_TEST_COMMAND, FindingKind.HAD_NO_TEST)
+
+
+def _list_file_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
+    """Yield the files that are still broken at the newest check, and those that any check could not read."""
+    checks = [(row, row.files) for row in commits if row.files]
+    if checks and checks[-1][1].broken:
+        last, files = checks[-1]
+        yield Finding(FindingKind.BROKEN_FILES, commit=last, name_count=files.broken_count)
+    if paths := dict.fromkeys(path for _, files in checks for path in files.unchecked):
+        count = max(len(paths), *(files.unchecked_count for _, files in checks))
+        yield Finding(FindingKind.UNCHECKED_FILES, names=tuple(paths), name_count=count)
+
+
 def _list_gap_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
     """Yield the commands that have checked nothing at last, and the projects that any commit changed without cover."""
     last = commits[-1]
@@ -101,7 +126,9 @@ def _list_gap_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
 
 
 def _list_comparison_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
-    """Yield the notes on tests that fail on the base or are unsteady. None of them lowers a verdict."""
+    """Yield the notes on what fails on the base or is unsteady. None of them lowers a verdict."""
+    if commits and (idle_commands := commits[-1].comparison.idle_commands):
+        yield Finding(FindingKind.IDLE_COMMANDS, names=idle_commands)
     if commits and (last := commits[-1].comparison).old_failures:
         yield Finding(
             FindingKind.OLD_FAILURES, commit=commits[-1], names=last.old_failures, name_count=last.old_failure_count

@@ -9,10 +9,13 @@ from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import has_objections, list_answers, list_unsettled_answers
 from bot.findings.remark import Remark
 from bot.record.proof import (
+    BrokenFile,
     CriterionAnswer,
     CriterionStatus,
     EarlierTestsCheck,
     EarlierTestsOutcome,
+    FileCheck,
+    FileFault,
     ModelReview,
     ReviewFinding,
     SuiteCounts,
@@ -26,6 +29,7 @@ MAX_NAMES_PER_REMARK = 10
 """The number of names that a text on GitHub shows of one remark."""
 SHORT_COMMIT_CHARS = 7
 _KINDS_WITH_FILES = (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS, FindingKind.EARLIER_TESTS_UNKNOWN)
+_KINDS_WITHOUT_WORKING_COMMAND = (FindingKind.NO_TEST_COMMAND, FindingKind.HAD_NO_TEST, FindingKind.UNCHECKED_COMMANDS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,12 +131,34 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
     say = TEXTS[language]
     if finding.names:
         yield Remark(str(say.names_label(kind=finding.kind.value)), finding.names, name_count=finding.name_count)
+    if finding.kind in _KINDS_WITHOUT_WORKING_COMMAND:
+        yield Remark(str(say.offer_search()))
+    if finding.kind is FindingKind.BROKEN_FILES and finding.commit and finding.commit.files:
+        yield from _word_broken_files(finding.commit.files, language)
     yield from word_unpublished(finding.unpublished, language)
     yield from word_objections(finding.objections, language)
     for words in finding.person_words:
         yield Remark(str(say.person_says(is_comment=finding.comment is not None)), quote=words)
     if finding.agent_words:
         yield Remark(str(say.agent_says()), quote=finding.agent_words)
+
+
+def word_file_faults(broken: Sequence[BrokenFile], language: Language) -> Iterator[Remark]:
+    """Yield each kind of fault, with the files and lines that have it."""
+    for fault in FileFault:
+        if places := tuple(_format_place(file) for file in broken if file.fault is fault):
+            yield Remark(str(TEXTS[language].file_fault(fault=fault.value)), places, name_count=len(places))
+
+
+def _word_broken_files(files: FileCheck, language: Language) -> Iterator[Remark]:
+    yield from word_file_faults(files.broken, language)
+    if files.agent_reason:
+        yield Remark(str(TEXTS[language].agent_reason()), quote=files.agent_reason)
+
+
+def _format_place(file: BrokenFile) -> str:
+    place = f"{file.path}:{file.line}" if file.line else file.path
+    return f"{place}: {file.detail}" if file.detail else place
 
 
 def _word_proof(

@@ -14,10 +14,13 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftAuthorKind
 from bot.record.proof import (
     BaseComparison,
+    BrokenFile,
     CommitProof,
     CriterionAnswer,
     CriterionStatus,
     EarlierTestsOutcome,
+    FileCheck,
+    FileFault,
     ModelReview,
     ReviewFailure,
     ReviewFinding,
@@ -36,6 +39,7 @@ from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
 OBJECTION = ReviewFinding("It deletes all saved_patterns.", "store.py:3")
+BROKEN_FILE = BrokenFile("data/tax_rates.yml", FileFault.DOES_NOT_PARSE, 3, "found a tab")
 QUESTION = "Round half_even, or up?"
 WISH = "Weigh everything in kilos"
 LATER_PART = "Print the labels"
@@ -59,6 +63,10 @@ def compare_with_base(**fields):
 
 def review_with(**fields):
     return replace(SOUND, review=ModelReview("critic", **fields))
+
+
+def check_files(**fields):
+    return replace(SOUND, files=FileCheck(**fields))
 
 
 def leave_unpublished(reason):
@@ -282,6 +290,10 @@ CASES = {
         check_with(changed_files=("test_shop.py",), before=SuiteCounts(3), after=SuiteCounts(2))
     ),
     FindingKind.REVIEWER_OBJECTS: push(review_with(findings=(OBJECTION,))),
+    FindingKind.BROKEN_FILES: push(check_files(broken=(BROKEN_FILE,), broken_count=1, agent_reason="A template.")),
+    FindingKind.UNCHECKED_FILES: push(check_files(unchecked=("all_prices.json",), unchecked_count=1)),
+    FindingKind.DOCUMENTS_HOLD: push(CommitProof(files=FileCheck(1, changes_only_documents=True)), tests=()),
+    FindingKind.IDLE_COMMANDS: push(compare_with_base(idle_commands=("ruff check",), failed_commands=("ruff check",))),
     FindingKind.BROKE_OFF: push(replace(SOUND, broke_off=True)),
     FindingKind.UNPUBLISHED_WORK: push(leave_unpublished(UnpublishedReason.STASHED)),
     FindingKind.UNCOVERED_FOLDERS: push(replace(SOUND, uncovered_folders=("web_shop",))),

@@ -13,11 +13,14 @@ from bot.record.codec import encode_document
 from bot.record.proof import (
     MAX_PROOF_BYTES,
     BaseComparison,
+    BrokenFile,
     CommitProof,
     CriterionAnswer,
     CriterionStatus,
     EarlierTestsCheck,
     EarlierTestsOutcome,
+    FileCheck,
+    FileFault,
     ModelReview,
     ReviewFailure,
     ReviewFinding,
@@ -45,10 +48,27 @@ def compared(uncovered=(), **comparison):
     return JudgedCommit(1, "abc", proof)
 
 
+def with_files(row, **check):
+    return replace(row, proof=replace(row.proof, files=FileCheck(**check)))
+
+
+def only_documents(row, **check):
+    return with_files(row, changes_only_documents=True, **check)
+
+
+DEAD_LINK = {"broken": (BrokenFile("README.md", FileFault.DEAD_LINK, 3, "gone.md"),), "broken_count": 1}
+WITHOUT_COMMAND = JudgedCommit(1, "", CommitProof(), has_test_command=False)
+NEVER_WORKED = compared(unchecked_commands=("pytest",), has_only_unproven_gaps=True)
 BROKEN_OFF = replace(commit(), broke_off=True)
 MERGE_OF_BASE = JudgedCommit(1, "", replace(commit().proof, merged_onto="0"))
 STORIES = {
     "nothing-found": [
+        ("idle-commands", compared(idle_commands=("ruff check",))),
+        ("documents-hold", only_documents(WITHOUT_COMMAND)),
+        ("documents-hold", only_documents(commit(had_no_test=True))),
+        ("documents-hold", only_documents(NEVER_WORKED)),
+        ("tests-hold", only_documents(commit())),
+        ("tests-hold", with_files(commit(), **DEAD_LINK), with_files(commit())),
         ("no-reviewer", commit()),
         ("old-failures", compared(old_failures=("test_vat",))),
         ("mended", compared(mended=("test_vat",)), commit()),
@@ -69,6 +89,12 @@ STORIES = {
         ("tests-hold", commit("pass", had_no_test=True), commit()),
     ],
     "not-checked": [
+        ("no-test-command", with_files(WITHOUT_COMMAND)),
+        ("no-test-command", with_files(WITHOUT_COMMAND), only_documents(WITHOUT_COMMAND)),
+        ("unchecked-commands", with_files(NEVER_WORKED)),
+        ("unchecked-commands", only_documents(compared(unchecked_commands=("make html",)))),
+        ("unchecked-files", only_documents(WITHOUT_COMMAND, unchecked=("huge.json",))),
+        ("unchecked-files", with_files(commit(), unchecked=("huge.json",)), with_files(commit())),
         ("no-record",),
         ("unchecked-commands", commit(), compared(unchecked_commands=("make",))),
         ("uncovered-folders", compared(uncovered=("web",)), commit()),
@@ -82,6 +108,8 @@ STORIES = {
         ("reviewer-cannot-tell", answer("XML", "cannot-tell")),
     ],
     "worth-a-look": [
+        ("broken-files", only_documents(WITHOUT_COMMAND, **DEAD_LINK)),
+        ("broken-files", with_files(commit(), **DEAD_LINK), commit()),
         ("earlier-tests-fail", commit("fail"), commit(review=AGREES)),
         ("failures-ignored", commit(after=SuiteCounts(1, failed=1))),
         ("fewer-tests", commit("pass", before=TWO, after=ONE), commit(before=ONE, after=ONE)),

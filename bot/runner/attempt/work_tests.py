@@ -20,12 +20,13 @@ from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import Baseline, prepare_base_before_plan, recall_base, run_suite_on_base
-from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.set_up import run_set_up
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
 from bot.runner.testing.wording import describe_known_failures, describe_new_failures, join_outputs
 from bot.toolchains.suites.conventions import RunReport
@@ -89,7 +90,7 @@ class WorkTester:
             except BuildFailed as error:
                 return error.failure
         await workspace.begin_set_up()
-        failure = await run_set_up(job, surroundings)
+        failure = (await run_set_up(job, surroundings)).failure
         await (workspace.undo_set_up() if failure else workspace.finish_set_up())
         return failure
 
@@ -99,7 +100,7 @@ class WorkTester:
         if self._parts.profile.tests_first or self._job.commits_before_plan:
             return ""
         run = await self._recall_start(workspace, self._find_branch_tip(workspace))
-        return describe_known_failures(run) if run and run.can_be_compared else ""
+        return describe_known_failures(run) if run and not run.makes_work_wait else ""
 
     async def test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool
@@ -239,6 +240,7 @@ class WorkTester:
 def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseComparison | None:
     """Return the bounded part of ``judgement`` that people see. ``start`` is the run before the work, if known."""
     old_failures = judgement.comparison.old_failures
+    unchecked = judgement.comparison.unchecked
     mended = compare_runs(start, judgement.run).mended if start else ()
     summary = BaseComparison(
         old_failures=old_failures[:MAX_PROOF_ROWS],
@@ -248,6 +250,8 @@ def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseC
         unsteady=judgement.run.unsteady[:MAX_PROOF_ROWS],
         unchecked_commands=judgement.unchecked_commands,
         failed_commands=tuple(run.label for run in judgement.run.failed_commands[:MAX_PROOF_ROWS]),
+        idle_commands=tuple(run.label for run in judgement.comparison.idle[:MAX_PROOF_ROWS]),
+        has_only_unproven_gaps=bool(unchecked) and all(run.is_unproven for run in unchecked),
     )
     return None if summary == BaseComparison() else summary
 

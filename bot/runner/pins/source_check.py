@@ -13,7 +13,8 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.stand_ins import PinnedSibling, plan_link
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.set_up import run_set_up
 
 
 async def check_library_sources(
@@ -32,6 +33,8 @@ async def check_library_sources(
     surroundings = replace(surroundings, siblings=[*siblings.values()], stand_ins=pinned, links_like_pins=True)
     try:
         async with tester.check_out(target, surroundings) as (_, job):
-            return await run_set_up(job, surroundings)
+            set_up = await run_set_up(job, surroundings)
     except BuildFailed as error:
         return error.failure
+    # Without the links nothing has been checked, also if it is a mere proposal that has failed.
+    return set_up.unproven_failures[-1] if set_up.lacks_links else set_up.failure

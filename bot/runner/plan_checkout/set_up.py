@@ -15,7 +15,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
 from bot.runner.plan_checkout.git_settings import restore_git_settings
-from bot.runner.testing.commit_tests import run_set_up
+from bot.runner.testing.set_up import run_set_up
 from bot.system.files import remove_tree
 from bot.toolchains.toolchain import LINKS_FOLDER
 
@@ -48,7 +48,7 @@ class CloneSetUp:
             async with clone.generated.watch_set_up(notes):
                 trees = (clone.path, *job.siblings)
                 with restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
-                    return await run_set_up(job, self.surroundings)
+                    return (await run_set_up(job, self.surroundings)).first_failure
 
     async def _remove_earlier_link(self, notes: list[str]) -> None:
         generated = self.clone.generated

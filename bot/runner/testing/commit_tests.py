@@ -2,43 +2,26 @@
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Collection, Sequence
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, replace
-from functools import partial
+from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
-from bot.runner.agents.set_up_failure import SetUpFailure
-from bot.runner.agents.suite_command import run_test_command
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
-from bot.runner.git.tree_entries import inspect_files
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
-from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
+from bot.runner.testing.command_runs import inspect_runs, run_command
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries
-from bot.toolchains.later_steps import has_later_steps
+from bot.runner.testing.set_up import run_set_up
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.suites.error_lines import list_error_lines
-
-
-async def run_set_up(
-    job: launch.LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()
-) -> SetUpFailure | None:
-    """Run the set-up commands until one fails. One whose folder is missing has nothing to set up."""
-    for command in job.setup_commands:
-        if command in skipped or not (job.workspace / command.folder).is_dir():
-            continue
-        if failure := await run_set_up_command(job, surroundings, command):
-            return failure
-    return None
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +62,7 @@ class CommitTester:
         failed one run again too, since it may need what they build.
         """
         commands = self._list_test_commands(target)
-        if first.failed_commands:
+        if first.failed_commands and first.is_set_up:
             last_failed = first.failed_commands[-1].command
             commands = commands[: commands.index(last_failed) + 1]
         add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")
@@ -88,7 +71,8 @@ class CommitTester:
     async def run_in_workspace(self, target: CheckoutTarget, job: launch.LaunchJob) -> SuiteRun:
         """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
         async with hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
-            return await self._run_test_commands(target, job, self._list_test_commands(target))
+            runs = [await run_command(job, command) for command in self._list_test_commands(target)]
+        return SuiteRun(await inspect_runs(self._get_clone(target).git, target.commit, runs))
 
     async def recall(self, target: CheckoutTarget, surroundings: Surroundings | None) -> RememberedRun | None:
         """Return the remembered result of ``target``. Without ``surroundings``, it is the last with any siblings."""
@@ -135,36 +119,17 @@ class CommitTester:
                 hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
                 self.check_out(target, surroundings) as (_, job),
             ):
-                if failure := await run_set_up(job, surroundings, self.skipped_set_up):
-                    return SuiteRun(set_up_failure=failure)
-                return await self._run_test_commands(target, job, commands)
+                set_up = await run_set_up(job, surroundings, self.skipped_set_up)
+                if set_up.failure:
+                    return SuiteRun(set_up_failure=set_up.failure)
+                runs = [*map(CommandRun.from_unproven_set_up, set_up.unproven_failures)]
+                if not set_up.lacks_links:
+                    runs += [await run_command(job, command) for command in commands]
         except BuildFailed as error:
             return SuiteRun(set_up_failure=error.failure)
-
-    async def _run_test_commands(
-        self, target: CheckoutTarget, job: launch.LaunchJob, commands: Sequence[ProjectCommand]
-    ) -> SuiteRun:
-        runs = []
-        for command in commands:
-            label = job.format_for_people(command)
-            ended = await run_test_command(job, command)
-            run = CommandRun(
-                command,
-                label,
-                has_passed=ended.ending.kind == "exited",
-                report=ended.report,
-                detail=ended.ending.detail,
-                output=ended.output,
-                is_timed_out=ended.ending.kind == "limit",
-            )
-            if run.names_its_failures:
-                run = replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
-                ask = partial(has_later_steps, command, run.report.suite_count)
-                run = replace(
-                    run, hides_later_steps=await inspect_files(self._get_clone(target).git, target.commit, ask)
-                )
-            runs.append(run)
-        return SuiteRun(tuple(runs))
+        proven = (run.command for run in runs if run.is_unproven and run.checks_something)
+        self.parts.profile.unproven.discard(target.base.repository, proven)
+        return SuiteRun(await inspect_runs(self._get_clone(target).git, target.commit, runs))
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
         commands = self.parts.profile.test_commands_for(target.base.repository) if self.with_tests else ()

@@ -3,9 +3,10 @@
 This is the only place that says whether a failure is new. Pushes, earlier tests, pins and merges all ask here.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict, deque
 from dataclasses import dataclass, replace
 
+from bot.basics import frozen
 from bot.runner.testing.results import CommandRun, SuiteRun
 
 
@@ -29,8 +30,10 @@ class Comparison:
     """The tests, or the commands that name none, which failed and now pass."""
     unchecked: tuple[CommandRun, ...] = ()
     """The commands that fail in both runs, and do not show that anything still passes."""
+    idle: tuple[CommandRun, ...] = ()
+    """The linters and unproven set-up commands that fail in both runs, while tests or a build are compared."""
     is_possible: bool = True
-    """False if nothing at all could be compared."""
+    """False if nothing at all could be compared, and a command that has failed is no unproven proposal."""
 
     @property
     def is_acceptable(self) -> bool:
@@ -50,9 +53,11 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
     old_failures: list[str] = []
     mended: list[str] = []
     unchecked = []
+    idle = []
     for run in after.commands:
         earlier = earlier_runs.get(run.command)
         if earlier and not earlier.has_passed:
+            earlier = _follow_moved_tests(earlier, run)
             mended += _list_mended(earlier, run)
         if run.has_passed:
             continue
@@ -61,6 +66,9 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
             continue
         if failure := _find_new_failure(earlier, run):
             new_failures.append(failure)
+        elif run in after.list_idle_commands() and earlier.is_lint == run.is_lint:
+            # The errors of a type checker that names them are old failures.
+            idle += [] if run.names_its_failures else [run]
         elif not (earlier.names_its_failures and run.checks_something):
             unchecked.append(run)
         elif run.hides_later_steps:
@@ -71,12 +79,27 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
         old_failures=tuple(old_failures),
         mended=tuple(mended),
         unchecked=tuple(unchecked),
+        idle=tuple(idle),
         is_possible=(
             before.can_be_compared
-            or not unchecked
+            or all(run.is_unproven for run in unchecked)
             or any(run.has_passed and run.checks_something for run in after.commands)
         ),
     )
+
+
+def _follow_moved_tests(earlier: CommandRun, run: CommandRun) -> CommandRun:
+    """Return ``earlier`` with the names that its failed tests have in ``run``, if only their lines have changed."""
+    names_by_identity: defaultdict[str, deque[str]] = defaultdict(deque)
+    for name, identity in run.identities.items():
+        names_by_identity[identity].append(name)
+    new_names = {
+        name: names_by_identity[identity].popleft()
+        for name, identity in earlier.identities.items()
+        if names_by_identity[identity]
+    }
+    failing = tuple(new_names.get(name, name) for name in earlier.report.failing)
+    return replace(earlier, report=frozen.replace(earlier.report, failing=failing))
 
 
 def _find_new_failure(earlier: CommandRun, run: CommandRun) -> NewFailure | None:

@@ -105,7 +105,8 @@ class CommitJudge:
         if not run.failed_commands:
             return Judgement(run)
         if self.must_pass:
-            return Judgement(run, compare_runs(SuiteRun(), run))
+            unproven_set_up = SuiteRun(tuple(command for command in run.commands if command.is_set_up))
+            return Judgement(run, compare_runs(unproven_set_up, run))
         files = self.surroundings.files
         if last_base_run and any(command.is_timed_out for command in last_base_run.commands):
             base_run = last_base_run  # A time-out is never remembered, so this one has just happened twice.

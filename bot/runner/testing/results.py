@@ -1,5 +1,6 @@
 """Defines the result of running a repository's set-up and test commands on one commit."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from bot.runner.agents.log import TAIL_CHARACTERS
@@ -11,7 +12,7 @@ from bot.toolchains.suites.conventions import RunReport
 
 @dataclass(frozen=True, slots=True)
 class CommandRun:
-    """The result of one test command."""
+    """The result of one test command, or the failure of a set-up command that has never worked."""
 
     command: ProjectCommand
     label: str
@@ -28,6 +29,25 @@ class CommandRun:
     """Whether the command has checks after its failed tests, so that nothing is known about those."""
     error_lines: tuple[str, ...] = ()
     """The first lines of ``output`` that say why tests fail."""
+    is_unproven: bool = False
+    """Whether the command is a proposal that had never worked before this run."""
+    is_set_up: bool = False
+    is_lint: bool = False
+    """Whether it is a linter, formatter or type checker. That is looked up only if some command has failed."""
+    identities: Mapping[str, str] = field(default_factory=dict)
+    """What stays the same if a failed test moves, for those that are named after their line."""
+
+    @classmethod
+    def from_unproven_set_up(cls, failure: SetUpFailure) -> "CommandRun":
+        return cls(
+            failure.command,
+            failure.label,
+            has_passed=False,
+            detail=failure.detail + failure.cause,
+            output=failure.output,
+            is_unproven=True,
+            is_set_up=True,
+        )
 
     @property
     def names_its_failures(self) -> bool:
@@ -58,7 +78,7 @@ class SuiteRun:
     """The result of the set-up and of all test commands."""
 
     commands: tuple[CommandRun, ...] = ()
-    """It is empty after a failed set-up."""
+    """It is empty after a ``set_up_failure``."""
     set_up_failure: SetUpFailure | None = None
     unsteady: tuple[str, ...] = ()
     """The tests, or the commands that name none, which failed in one of two tries."""
@@ -77,24 +97,46 @@ class SuiteRun:
         return not (self.set_up_failure or any(run.is_timed_out for run in self.commands))
 
     @property
+    def is_set_up(self) -> bool:
+        """Whether each set-up command has worked."""
+        return not (self.set_up_failure or any(run.is_set_up for run in self.commands))
+
+    @property
     def can_be_compared(self) -> bool:
-        """Whether other runs can be held against this one. If those of a base cannot, its repository waits."""
+        """Whether other runs can be held against this one."""
         return self.has_passed or any(run.can_be_compared for run in self.commands)
+
+    @property
+    def makes_work_wait(self) -> bool:
+        """Whether a repository waits if this is the run of its base. A proposal that never worked guards nothing."""
+        if self.set_up_failure:
+            return True
+        return not self.can_be_compared and not all(run.is_unproven for run in self.failed_commands)
+
+    def list_idle_commands(self) -> list[CommandRun]:
+        """List the failed linters and set-up commands, if tests or a build check the work all the same."""
+        if not any(run.checks_something and not run.is_lint for run in self.commands):
+            return []
+        return [run for run in self.failed_commands if run.is_lint or run.is_set_up]
 
     @property
     def report(self) -> RunReport:
         """What all commands together say about their tests."""
-        return add_reports([run.report for run in self.commands])
+        return add_reports([run.report for run in self._test_runs])
 
     @property
     def report_without_failed(self) -> RunReport:
         """The ``report`` without the failed tests of failed commands. Those that remain were ignored."""
-        return add_reports([run.report if run.has_passed else _omit_failed(run.report) for run in self.commands])
+        return add_reports([run.report if run.has_passed else _omit_failed(run.report) for run in self._test_runs])
 
     @property
     def output(self) -> str:
         """The end of what the test commands wrote."""
         return "".join(run.output[-TAIL_CHARACTERS:] for run in self.commands)[-TAIL_CHARACTERS:]
+
+    @property
+    def _test_runs(self) -> list[CommandRun]:
+        return [run for run in self.commands if not run.is_set_up]
 
 
 def _omit_failed(report: RunReport) -> RunReport:

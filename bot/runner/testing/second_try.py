@@ -11,9 +11,9 @@ def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
 
     ``second`` may lack the commands after the last that failed in ``first``.
     """
-    if first.set_up_failure:
+    if not first.is_set_up:
         return second
-    if second.set_up_failure:
+    if not second.is_set_up:
         return first
     repeated = {run.command: run for run in second.commands}
     commands = []

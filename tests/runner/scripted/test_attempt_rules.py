@@ -18,6 +18,7 @@ from bot.runner.blame.agent_errors import FailureSignature
 from bot.runner.folder import SavedAttempt
 from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner.testing.set_up import SetUpRun
 from bot.runner_api.runs import EarlierPush, JointBranchTarget
 from bot.toolchains.project_command import place_in_root
 from tests.runner.scripted.attempt import ITEM
@@ -77,7 +78,7 @@ async def test_pass_in_the_workspace_counts_only_if_nothing_passes_elsewhere(
 async def test_work_without_a_test_command_must_set_up_and_is_not_called_tested(
     attempt, repository, monkeypatch, work, ending
 ):
-    monkeypatch.setattr("bot.runner.attempt.work_tests.run_set_up", returning(None))
+    monkeypatch.setattr("bot.runner.attempt.work_tests.run_set_up", returning(SetUpRun()))
     repository.runs = {"work": work}
     repository.configure(setup=place_in_root(("install",)), test=())
 

@@ -17,6 +17,7 @@ from bot.runner.pins import combination, source_check
 from bot.runner.pins.combination import CombinationBuilder
 from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.set_up import SetUpRun
 from bot.runner_api.merge_tests import UserTestJob
 from bot.runner_api.runs import SiblingRepository
 from bot.toolchains.project_command import ProjectCommand
@@ -39,8 +40,15 @@ def tester(repository):
 
 @pytest.mark.parametrize(
     ("may_lose_sources", "outcome", "failure"),
-    [(True, REFUSAL, REFUSAL), (True, BuildFailed(REFUSAL), REFUSAL), (True, None, None), (False, REFUSAL, None)],
-    ids=["link", "build", "nothing-new", "no-source"],
+    [
+        (True, SetUpRun(REFUSAL), REFUSAL),
+        (True, BuildFailed(REFUSAL), REFUSAL),
+        (True, SetUpRun(unproven_failures=(OTHER_FAILURE,), lacks_links=True), OTHER_FAILURE),
+        (True, SetUpRun(unproven_failures=(OTHER_FAILURE,)), None),
+        (True, SetUpRun(), None),
+        (False, SetUpRun(REFUSAL), None),
+    ],
+    ids=["link", "build", "unproven-before-link", "unproven-elsewhere", "nothing-new", "no-source"],
 )
 async def test_check_fails_if_a_link_with_only_the_sources_of_the_pins_does(
     tester, repository, monkeypatch, *, may_lose_sources, outcome, failure

@@ -26,7 +26,7 @@ def build_command_run(words, program="test"):
 
     `+a` is a test that passed, and `-a` one that failed. `!` lets the command fail although no test did. With `text`
     the program counts its passed tests, and does not name them. With `cut`, or without any test, it has no names.
-    `;` stands between two suites.
+    `;` stands between two suites. `lint`, `unproven` and `set-up` say what kind of command it is.
     """
     words = words.split()
     passing = tuple(word[1:] for word in words if word.startswith("+"))
@@ -39,7 +39,15 @@ def build_command_run(words, program="test"):
         has_names=has_names,
         counts_by_suite=(None,) * (words.count(";") + 1) if ";" in words else (),
     )
-    return CommandRun(ProjectCommand((program,)), program, has_passed=not failing and "!" not in words, report=report)
+    return CommandRun(
+        ProjectCommand((program,)),
+        program,
+        has_passed=not failing and "!" not in words,
+        report=report,
+        is_unproven="unproven" in words,
+        is_set_up="set-up" in words,
+        is_lint="lint" in words,
+    )
 
 
 def build_run(**words_by_program):

@@ -7,14 +7,17 @@ from types import SimpleNamespace
 import pytest
 
 from bot.runner.agents import supervise
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.suite_command import SuiteCommandEnding
-from bot.runner.testing import commit_tests
+from bot.runner.agents.unproven_commands import UnprovenCommands
+from bot.runner.testing import command_runs, commit_tests
 from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.toolchain import ProjectFiles
+from bot.toolchains.suites.change import CommitFiles
+from bot.toolchains.toolchain import Link, ProjectFiles
 from tests.runner.scripted.repository import HEAD, returning
 from tests.runner.testing.harness import build_command_run, build_run
 
@@ -22,26 +25,36 @@ pytestmark = pytest.mark.anyio
 SURROUNDINGS = SimpleNamespace(find_unreadable_dependency=lambda _: "")
 
 
-def build_tester(monkeypatch, folder, endings):
+async def inspect_no_files(git, commit, ask):
+    return ask(CommitFiles(set()))
+
+
+def build_tester(monkeypatch, folder, endings, *, are_proposed=False, link=None):
     """Return a tester whose commands `install`, `build`, `test` and `lint` end with the next of their ``endings``."""
 
     async def run_commands(job, name, commands):
         kinds = endings.get(commands[0].words[0])
+        if kinds == ["missing"]:
+            raise CannotStart("no such program")
         return supervise.ProgramEnding(kinds.pop(0) if kinds else "exited")
 
     async def run_test_command(job, command):
         ending = await run_commands(job, "", [command])
-        return SuiteCommandEnding(
-            ending, build_command_run("+a -b" if ending.kind == "crashed" else "+a +b").report, ""
-        )
+        words = {"crashed": "+a -b", "silent": "!"}.get(ending.kind, "+a +b")
+        return SuiteCommandEnding(ending, build_command_run(words).report, "")
 
     install, *tests = (ProjectCommand((name,)) for name in ("install", "build", "test", "lint"))
     profile = AgentLaunchProfile("coder", setup=(install,), test=tuple(tests))
-    job = LaunchJob(profile, "acme/api", folder, folder, folder, folder / "log", {})
+    if are_proposed:
+        accepted = {"acme/api": RepositorySteps(profile.setup, profile.test)}
+        profile = AgentLaunchProfile("coder", accepted=accepted, unproven=UnprovenCommands(folder / "unproven"))
+        profile.unproven.add("acme/api", (install, *tests))
+    job = LaunchJob(profile, "acme/api", folder, folder, folder, folder / "log", {}, link=link or Link())
     monkeypatch.setattr(supervise, "run_commands", run_commands)
-    monkeypatch.setattr(commit_tests, "run_test_command", run_test_command)
+    monkeypatch.setattr(command_runs, "run_test_command", run_test_command)
     monkeypatch.setattr(commit_tests, "hold_run_lock", lambda *_, **__: nullcontext())
-    monkeypatch.setattr(commit_tests, "inspect_files", returning(value=True))
+    monkeypatch.setattr(command_runs, "inspect_files", inspect_no_files)
+    monkeypatch.setattr(command_runs, "has_later_steps", lambda *_: True)
     monkeypatch.setattr(CommitTester, "check_out", lambda *_: nullcontext((None, job)))
     workspaces = SimpleNamespace(git=None, get_clone=lambda _: SimpleNamespace(git=None, folder=folder))
     return CommitTester(SimpleNamespace(profile=profile, workspaces=workspaces), None, job.log)
@@ -57,6 +70,44 @@ async def test_commit_fails_unless_each_command_has_exited_well(monkeypatch, tmp
     if command != "install":
         assert len(run.commands) == 3
         assert (failure.is_timed_out, failure.hides_later_steps) == (kind == "limit", kind == "crashed")
+
+
+@pytest.mark.parametrize("kind", ["silent", "missing"])
+async def test_proposals_that_have_never_worked_make_no_work_wait(monkeypatch, tmp_path, kind):
+    endings = {name: [kind] for name in ("install", "build", "test", "lint")}
+
+    run = await build_tester(monkeypatch, tmp_path, endings, are_proposed=True).run(HEAD, SURROUNDINGS)
+
+    assert [(row.label, row.is_set_up) for row in run.failed_commands] == [
+        (name, name == "install") for name in endings
+    ]
+    assert (run.has_passed, run.can_be_compared, run.makes_work_wait) == (False, False, False)
+
+
+@pytest.mark.parametrize("failing", [["install"], ["build", "test", "lint"]])
+async def test_proposal_that_has_worked_once_makes_work_wait_when_it_fails(monkeypatch, tmp_path, failing):
+    tester = build_tester(monkeypatch, tmp_path, {name: ["exited", "silent"] for name in failing}, are_proposed=True)
+
+    assert (await tester.run(HEAD, SURROUNDINGS)).has_passed
+    assert (await tester.run(HEAD, SURROUNDINGS)).makes_work_wait
+
+
+async def test_nothing_is_linked_or_tested_after_an_unproven_installation_has_failed(monkeypatch, tmp_path):
+    link = Link(commands=(("link",),), replaced_setup={("install",): ("partly",)})
+    endings = {"partly": ["crashed"], "link": ["exited"], "test": ["exited"]}
+
+    run = await build_tester(monkeypatch, tmp_path, endings, are_proposed=True, link=link).run(HEAD, SURROUNDINGS)
+
+    assert [(row.command.words, row.has_passed) for row in run.commands] == [(("install",), False)]
+    assert endings == {"partly": [], "link": ["exited"], "test": ["exited"]}
+
+
+async def test_second_try_counts_if_an_unproven_set_up_failed_only_once(monkeypatch, tmp_path):
+    tester = build_tester(monkeypatch, tmp_path, {"install": ["crashed"], "test": ["silent"]}, are_proposed=True)
+
+    run = await tester.try_again(HEAD, SURROUNDINGS, await tester.run(HEAD, SURROUNDINGS))
+
+    assert (run.has_passed, len(run.commands), run.unsteady) == (True, 3, ())
 
 
 @pytest.mark.parametrize(("second", "has_passed"), [("crashed", False), ("exited", True)])

@@ -19,7 +19,8 @@ from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
-from bot.runner.testing.commit_tests import CommitTester, run_set_up
+from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.set_up import run_set_up
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import RunnerJob
 from bot.system.files import remove_tree
@@ -69,12 +70,12 @@ class ReviewJob:
         tester = CommitTester(self.parts, files, files.log)
         async with tester.check_out(target, surroundings) as (checkout, set_up_job):
             launch_job = hand_to_reviewer(set_up_job, self.reviewer)
-            failure = await run_set_up(set_up_job, surroundings)
+            set_up = await run_set_up(set_up_job, surroundings)
             reset_files = await reset_agent_files(checkout)
             _write_diff(launch_job.workspace / DIFF_FILE, launch_job.secrets.mask(change.diff))
             material = replace(
                 self._gather_material(change, set_up_job),
-                is_set_up=failure is None,
+                is_set_up=set_up.first_failure is None,
                 reset_files=reset_files[:MAX_PROOF_ROWS],
             )
             return await ask_until_valid(

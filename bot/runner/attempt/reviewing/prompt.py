@@ -215,12 +215,12 @@ def _render_tests_section(material: ReviewMaterial) -> Iterator[str]:
         return
     proof = material.proof or CommitProof()
     comparison = proof.comparison or BaseComparison()
-    if comparison.old_failures or comparison.unchecked_commands:
+    if comparison.old_failures or comparison.unchecked_commands or comparison.idle_commands:
         yield f"`{material.tests}` has no new failure on this change. You can run each command here.\n"
     else:
         yield f"`{material.tests}` has passed on this change. You can run it here.\n"
     yield from _render_names(_OLD_FAILURES_REMARK, comparison.old_failures, comparison.old_failure_count)
-    yield from _render_names(_UNCHECKED_REMARK, comparison.unchecked_commands)
+    yield from _render_names(_UNCHECKED_REMARK, (*comparison.unchecked_commands, *comparison.idle_commands))
     yield from _render_names(_UNCOVERED_REMARK, proof.uncovered_folders)
     yield from _render_names(_MENDED_REMARK, comparison.mended, comparison.mended_count)
     yield from _render_names(_UNSTEADY_REMARK, comparison.unsteady)

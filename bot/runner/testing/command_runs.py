@@ -1,0 +1,59 @@
+"""Runs the test commands in a checkout that is set up, and adds what its files say about their failures."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.suite_command import run_test_command
+from bot.runner.git.program import Git
+from bot.runner.git.tree_entries import inspect_files
+from bot.runner.testing.results import CommandRun
+from bot.toolchains.later_steps import has_later_steps
+from bot.toolchains.lint_commands import is_lint_command
+from bot.toolchains.numbered_tests import identify_numbered_tests
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.suites.change import CommitFiles
+from bot.toolchains.suites.error_lines import list_error_lines
+
+
+async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
+    """Run one test command. Raises CannotStart and OSError."""
+    is_unproven = job.profile.is_unproven(job.repository, command)
+    run = CommandRun(command, job.format_for_people(command), has_passed=False, is_unproven=is_unproven)
+    try:
+        ended = await run_test_command(job, command)
+    except CannotStart as error:
+        if not is_unproven:
+            raise
+        return replace(run, detail="the test command cannot start", output=job.secrets.mask(str(error)))
+    run = replace(
+        run,
+        has_passed=ended.ending.kind == "exited",
+        report=ended.report,
+        detail=ended.ending.detail,
+        output=ended.output,
+        is_timed_out=ended.ending.kind == "limit",
+    )
+    if run.names_its_failures:
+        return replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
+    return run
+
+
+async def inspect_runs(git: Git, commit: str, runs: Sequence[CommandRun]) -> tuple[CommandRun, ...]:
+    """Return ``runs`` with what a comparison needs to know from the files of ``commit``. Raises Outage."""
+    if all(run.has_passed for run in runs):
+        return tuple(runs)
+    return await inspect_files(git, commit, lambda files: tuple(map(partial(_inspect_run, files=files), runs)))
+
+
+def _inspect_run(run: CommandRun, files: CommitFiles) -> CommandRun:
+    if run.is_set_up:
+        return run
+    return replace(
+        run,
+        is_lint=run.report.counts is None and is_lint_command(run.command, files),
+        hides_later_steps=run.names_its_failures and has_later_steps(run.command, run.report.suite_count, files),
+        identities=identify_numbered_tests(run.report.failing, run.command.folder, files),
+    )
