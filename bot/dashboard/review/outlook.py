@@ -128,10 +128,18 @@ def describe_outlook(
         can_be_requested=bool(listed),
         obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
         warnings=notices,
-        missing_issues=sum(row.kind in (FindingKind.MISSING, FindingKind.NO_CHANGE) for row in warnings),
+        missing_issues=_count_missing_issues(warnings, listed),
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
+
+
+def _count_missing_issues(warnings: Sequence[ReviewWarning], listed: Mapping[IssueId, PullRow]) -> int:
+    """Count the issues that a merge leaves undone. If one has a question, that is its only warning."""
+    taken = [pull.item for pull in listed.values()]
+    taken += (issue.item for pull in listed.values() for issue in pull.issues)
+    kinds = (FindingKind.MISSING, FindingKind.NO_CHANGE, FindingKind.QUESTION)
+    return sum(warning.kind in kinds and warning.item not in taken for warning in warnings)
 
 
 def _choose_answer(

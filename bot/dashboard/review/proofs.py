@@ -60,7 +60,7 @@ def fit_proofs(row: PullRow) -> None:
 
 async def fit_plan_review(review: PlanReviewReport, plan: IssueId, viewer: Viewer) -> PlanReviewReport:
     stored = PLAN_REVIEWS.of(viewer.audience.state).get(plan)
-    may_read = stored is not None and all([await may_read_code(repo, viewer) for repo in stored.repos])
+    may_read = stored is not None and all([await may_read_code(repo, viewer) for repo in stored.quotable_repos])
     may_see_cost = viewer.operator or await viewer.has_permission(Permission.WRITE, plan.repo)
     return replace(
         review,

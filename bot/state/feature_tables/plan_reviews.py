@@ -45,11 +45,18 @@ class PlanReview:
     number: int = 0
     """How many reviews of these pull requests have begun."""
     findings: TextId | None = None
-    """The reviewer's findings as JSON, if it has any."""
+    """The reviewer's findings as JSON, if it has any. Until it has a result, those of the review before it stay."""
     total: Usage = Usage()
     """What all reviews of the plan have used."""
     ended: Instant = Instant(0)
     """When it has ended. That stays 0 if its runner was lost, so that another one may begin at once."""
+    earlier_repos: tuple[RepoId, ...] = ()
+    """The repositories whose code the earlier reviewer got, while ``findings`` are that one's."""
+
+    @property
+    def quotable_repos(self) -> tuple[RepoId, ...]:
+        """The repositories whose code ``findings`` may quote."""
+        return tuple(dict.fromkeys((*self.repos, *self.earlier_repos)))
 
 
 PLAN_REVIEWS = FeatureTable("plan-reviews", IssueId, PlanReview)

@@ -10,14 +10,16 @@ from bot.basics.vocabulary import HOUR, Language, RepoName, Visibility
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.oversight.review.plan_comment import watcher
-from bot.features.oversight.review.plan_comment.opening import select_turns
+from bot.features.oversight.review.plan_comment.opening import render_stored_opening, select_turns
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.record.proof import ReviewFinding
 from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
 from tests.features.agents.runs.joint_harness import WEB
 from tests.features.agents.runs.plan_review_harness import FINDING
+from tests.features.oversight.awareness.needs_harness import view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.features.pulls.merging.pins_harness import store_rehearsal
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.state.harness import ISSUE
 
@@ -246,3 +248,20 @@ def test_comment_asks_for_the_approval_as_soon_as_a_delayed_proposal_is_posted()
     harness.world.handle = handle
     harness.wait(4 * MINUTE)
     assert "A proposal waits for your approval" in harness.read_opening()
+
+
+@pytest.mark.slow
+def test_review_advises_a_merge_by_hand_only_if_no_pin_must_move_first():
+    harness = ThreadHarness(merge=False)
+    harness.finish_work()
+    assert "Merge the pull requests in this order" in harness.read_opening()
+
+    plan = harness.get_item_id(harness.plan)
+    library, app = (harness.get_item_id(harness.pulls[work.repo]) for work in (CALM, DOUBTFUL))
+    state = replace(harness.state)
+    store_rehearsal(state, None, app, library)
+    audience = replace(view(harness), state=state, where=state.repositories[plan.repo].snapshot)
+
+    opening = render_stored_opening(plan, audience)
+    assert "Merge the pull requests in this order" not in opening
+    assert f"Do not merge {audience.render_item_link(app)} by hand" in opening

@@ -40,6 +40,7 @@ def test_merge_shows_its_steps_and_then_lets_only_a_triager_close_the_plan():
     desk.settle()
     page = anna.html(path)
     assert read_steps(desk, FIRST) == "tests skipped, checks passed, merge passed, branch skipped"
+    assert "no checks ran" in page
     assert "Merged 3 of 3 pull requests" in page
     assert "merged already" not in page
     assert REFRESH not in page
@@ -121,7 +122,7 @@ def test_command_sums_up_and_closes_the_plan_only_on_a_yes(options, typed, stays
     assert main(("merge", desk.plan, *options), {"ECOS_KEEP_AWAKE": "no"}) == 0
 
     output = capfd.readouterr().out
-    assert "on main. Tests: skipped. Checks: none failed. Default branch: not" in output
+    assert "on main. Tests: skipped.\n" in output
     assert "Still open" not in output
     assert is_plan_open(desk) == stays_open
 
@@ -135,3 +136,11 @@ def test_page_after_the_closing_knows_that_the_plan_is_closed():
     anna.post(CLOSE, **parse_form_fields(anna.html(locate("merge", desk)), CLOSE))
 
     assert desk.state.items[desk.get_item_id(desk.plan)].state is ItemState.CLOSED
+
+
+def test_merge_without_any_ci_has_no_steps_for_checks():
+    desk = MergeHarness()
+
+    desk.merge()
+
+    assert read_steps(desk, FIRST) == "tests skipped, merge passed"

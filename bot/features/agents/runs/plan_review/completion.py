@@ -1,20 +1,17 @@
-"""Says whether a joint run is complete, and at which commits. Pure."""
-
-from collections.abc import Iterator
+"""Says whether a joint run is complete, and whether its review still stands. Pure."""
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState
 from bot.features.agents.runs.limits import has_running_attempt
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.pulls import find_pull_cause
-from bot.findings.stored import list_judged_commits, read_pull_proofs
+from bot.features.pulls.merging.findings.reviewed_heads import find_changed_pulls, list_heads_with_same_work
+from bot.findings.stored import list_judged_commits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, get_branch_inspection
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
-from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage, PullHeads
-from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
@@ -26,16 +23,6 @@ from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 _CAUSES_OF_CHANGE = (TurnCause.BLOCKED, TurnCause.DROPPED_WORK, TurnCause.MERGING, TurnCause.UNTAKEN_JOB)
 """The turns at a pull request after which it has another head, or is merged."""
-
-
-def list_open_heads(plan: IssueId, state: State) -> PullHeads:
-    """List the open pull requests of the joint run. The head of one that ecos has not read yet is empty."""
-    pulls = {find_joined_pull(issue, state) for issue in list_run_members(plan, state)}
-    return tuple(
-        (pull, state.head_commits.get(pull, ""))
-        for pull in sorted(filter(None, pulls))
-        if not has_state(pull, ItemState.MERGED, state)
-    )
 
 
 def has_several_issues(plan: IssueId, work: WorkModel) -> bool:
@@ -77,11 +64,6 @@ def is_repair_due(pull: IssueId, state: State) -> bool:
     return bool(list_repair_causes(pull, state)) and not is_repair_given_up(pull, state)
 
 
-def is_outdated(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> bool:
-    """Return whether work was pushed or rejected since ``review`` began. Clean merges and moved pins do not count."""
-    return next(_find_changed_pulls(plan, review, state, get_text), None) is not None
-
-
 def stands_despite_repairs(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> bool:
     """Return whether the outdated ``review`` has found nothing, and only repairs with their own reviews followed."""
     if review.stage is not PlanReviewStage.DONE or review.findings:
@@ -92,22 +74,8 @@ def stands_despite_repairs(plan: IssueId, review: PlanReview, state: State, get_
         return False
     return all(
         pull in dict(review.heads) and _ends_with_reviewed_repairs(pull, state, get_text)
-        for pull in _find_changed_pulls(plan, review, state, get_text)
+        for pull in find_changed_pulls(plan, review, state, get_text)
     )
-
-
-def _find_changed_pulls(plan: IssueId, review: PlanReview, state: State, get_text: TextLookup) -> Iterator[IssueId]:
-    """Yield the pull requests that are new or rejected since ``review`` began, or that have other work now."""
-    reviewed = dict(review.heads)
-    for pull in sorted({*reviewed, *dict(list_open_heads(plan, state))}):
-        inspection = BRANCH_INSPECTIONS.of(state).get(pull)
-        has_unread_push = inspection is not None and not (inspection.head or inspection.is_final)
-        if pull not in reviewed or has_unread_push or has_state(pull, ItemState.CLOSED, state):
-            yield pull
-            continue
-        head = state.head_commits.get(pull, reviewed[pull])
-        if reviewed[pull] not in _list_heads_with_same_work(pull, head, state, get_text):
-            yield pull
 
 
 def _ends_with_reviewed_repairs(pull: IssueId, state: State, get_text: TextLookup) -> bool:
@@ -119,18 +87,5 @@ def _ends_with_reviewed_repairs(pull: IssueId, state: State, get_text: TextLooku
     repairs = [row for row in commits if row.is_repair and not (row.proof and row.proof.merged_onto)]
     if any(row.precedes_foreign_commit or row.review is None or row.review.failure for row in repairs):
         return False
-    heads = _list_heads_with_same_work(pull, state.head_commits.get(pull, ""), state, get_text)
+    heads = list_heads_with_same_work(pull, state.head_commits.get(pull, ""), state, get_text)
     return any(row.commit in heads for row in repairs)
-
-
-def _list_heads_with_same_work(pull: IssueId, head: str, state: State, get_text: TextLookup) -> list[str]:
-    """List ``head``, and the earlier heads since which only the base was merged or pins were moved."""
-    proofs = read_pull_proofs(pull, state, get_text)
-    parents = {commit: proof.merged_onto for commit, proof in proofs.items()}
-    results = get_pull_tests(pull, state).results
-    parents |= {result.commit: result.moved_from for result in results if result.moved_from}
-    parents |= get_branch_inspection(pull, state).base_merges
-    heads = [head]
-    while parent := parents.pop(heads[-1], ""):
-        heads.append(parent)
-    return heads

@@ -4,7 +4,9 @@ from typing import Literal
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.runs.plan_review.completion import is_outdated, stands_despite_repairs
+from bot.features.agents.runs.plan_review.completion import stands_despite_repairs
+from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
+from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import read_plan_objections
@@ -50,20 +52,20 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     state = audience.state
     review = PLAN_REVIEWS.of(state).get(plan)
     # The findings may quote any repository that the reviewer got.
-    if review is None or not all(map(audience.may_read_code, review.repos)):
+    if review is None or not all(map(audience.may_read_code, review.quotable_repos)):
         return None
     findings = read_plan_objections(review, audience.words)
     if findings is None:
         return None
     visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
     left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
-    has_changed = review.stage is PlanReviewStage.DONE and is_outdated(plan, review, state, audience.words)
+    has_changed = has_outdated_result(plan, review, state, audience.words)
     objection = word_finding(Finding(FindingKind.PLAN_REVIEWER_OBJECTS), language).words
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,
-        objection=Markdown(objection if findings and review.stage is PlanReviewStage.DONE else ""),
-        outdated=has_changed,
+        objection=Markdown(objection if findings else ""),
+        outdated=MERGE_TEXTS[language].outdated_review() if has_changed else "",
         only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
         left_out=", ".join(left_out),
         in_thread=audience.where is not None,
@@ -85,6 +87,8 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
 
 
 def _get_status(review: PlanReview) -> PlanReviewStatus:
+    if review.findings:
+        return "worth-a-look"
     if review.stage is PlanReviewStage.DONE:
-        return "worth-a-look" if review.findings else "nothing-found"
+        return "nothing-found"
     return "running" if review.stage is PlanReviewStage.RUNNING else "not-reviewed"

@@ -94,6 +94,8 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
         review = replace(review, name="")
         # Outdated findings say more than the reason why there are no new ones.
         return () if begun_count or review == earlier else (PlanReviewChanged(call.item, review),)
+    if earlier and begun_count and earlier.findings:  # Only a later result shows that they are mended.
+        review = replace(review, findings=earlier.findings, earlier_repos=earlier.earlier_repos or earlier.repos)
     return (
         *record_reviewer_limits(call.author, review.profile, call.declared, state),
         PlanReviewChanged(call.item, replace(review, number=begun_count + 1)),
@@ -116,7 +118,9 @@ def _decide_result(call: PlanReviewReported, state: State, now: Instant) -> tupl
     plan, review = booked
     if review.stage is not PlanReviewStage.RUNNING or call.stage is PlanReviewStage.RUNNING:
         return (use,)
-    return use, PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now, findings=call.findings))
+    if call.stage is PlanReviewStage.DONE:
+        review = replace(review, findings=call.findings, earlier_repos=())
+    return use, PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now))
 
 
 def _decide_end(call: JobUseCalled, state: State, now: Instant) -> tuple[Fact, ...]:

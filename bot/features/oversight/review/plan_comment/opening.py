@@ -18,6 +18,7 @@ from bot.features.oversight.review.plan_comment.evidence import (
     PlanEvidence,
     render_section,
 )
+from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings
 from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
 from bot.features.pulls.merging.prediction import predict_from_state
@@ -25,14 +26,18 @@ from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, ren
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.features.pulls.merging.thread_lists import render_remarks_once
-from bot.findings.kinds import Weight
+from bot.findings.kinds import FindingKind, Weight
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import render_item_names
 from bot.state.feature_tables.merges import MERGE_REQUESTS, drop_outdated_stop
 
 MAX_TURNS = 50
 MAX_NEXT_TURNS = 3
 MAX_MERGE_LIST_CHARS = 25_000
 _CAUSES_SHOWN_BY_MERGE = (TurnCause.REVIEW, TurnCause.PIN, TurnCause.UNTAKEN_JOB, TurnCause.MERGE_STOPPED)
+_STAGES_BEFORE_REVIEW = (PlanStage.PROPOSED, PlanStage.WORK)
+_KINDS_SHOWN_AS_WORK = (FindingKind.MISSING, FindingKind.MANUAL_STEP)
+_KINDS_SHOWN_AS_TURN = (FindingKind.QUESTION, FindingKind.NO_CHANGE)
 
 
 def select_turns(position: PlanPosition, turns: Sequence[Turn]) -> tuple[Turn, ...]:
@@ -83,6 +88,8 @@ def render_opening(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> s
         blocks = [summary, *status, *review]
     elif outlook.position.condition is PlanCondition.MERGED:
         blocks = [say_how_to_close(plan, audience), *status]
+    elif STAGE_BY_CONDITION[outlook.position.condition] in _STAGES_BEFORE_REVIEW:
+        blocks = [*status, _render_early_warnings(plan, outlook, audience)]
     else:
         blocks = [*status]
     return join_blocks((_render_heading(plan, outlook.position, audience), *blocks))
@@ -131,6 +138,25 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     )
 
 
+def _render_early_warnings(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> str:
+    """Render the warnings of a merge before the review, except those that the roll-up shows as work or as a turn.
+
+    They are not marked as shown, so a merge of the unfinished plan gives its whole list first.
+    """
+    prediction = predict_from_state(plan, audience)
+    if all(map(prediction.will_stop, prediction.listed)):
+        return ""
+    asking = {turn.item for turn in outlook.turns if turn.cause in (TurnCause.QUESTION, TurnCause.NO_CHANGE)}
+    warnings = [
+        finding
+        for finding in list_warnings(foresee_scope(plan, prediction, audience, outlook.comment_findings), audience)
+        if finding.item and is_visible(finding.item, audience)
+        if finding.kind not in _KINDS_SHOWN_AS_WORK
+        if not (finding.kind in _KINDS_SHOWN_AS_TURN and finding.item in asking)
+    ]
+    return render_warnings(warnings, audience)
+
+
 def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> Iterator[str]:
     """Yield the summary of the review, and then its sections."""
     say = TEXTS[audience.language]
@@ -158,4 +184,6 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     merge = MergeAccepted(pulls, prediction.left_out, observed)
     listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, review_of=plan)
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
-    yield say.commands(can_merge=bool(taken_count), is_on=is_on)
+    with_old_pins = [pinned.pull for pinned in pulls if pinned.pins]
+    names = render_item_names(with_old_pins, audience) if with_old_pins else ""
+    yield say.commands(can_merge=bool(taken_count), is_on=is_on, with_old_pins=names)

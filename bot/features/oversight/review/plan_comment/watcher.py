@@ -11,12 +11,13 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts, get_live_facts
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
-from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanStage
+from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanStage
 from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
 from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
+from bot.features.pulls.merging.selection import find_open_pulls
 from bot.findings.kinds import FindingKind
 from bot.github.limits import MINUTE
 from bot.github.read_round import ReadRound, run_in_turn
@@ -56,7 +57,7 @@ class _CachedFindings:
 
 
 class OutlookWatcher(FeatureWorker):
-    """The worker that keeps ``PLAN_OUTLOOKS`` current. It asks GitHub only about plans that are under review."""
+    """The worker that keeps ``PLAN_OUTLOOKS`` current. It asks GitHub only about plans that wait for a person."""
 
     def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         super().__init__(context, gather_dependencies)
@@ -137,7 +138,7 @@ class OutlookWatcher(FeatureWorker):
 
     async def _log_if_changed(self, plan: IssueId, outlook: PlanOutlook | None, audience: Audience) -> None:
         context = self._context
-        if outlook and outlook.has_review:
+        if outlook and _needs_comments(plan, outlook, audience):
             outlook = replace(outlook, comment_findings=await self._fetch_comment_findings(plan, audience))
         if outlook:
             outlook = replace(outlook, digest=hash_text(render_opening(plan, outlook, audience)))
@@ -160,10 +161,16 @@ class OutlookWatcher(FeatureWorker):
             # A review keeps what it shows, since a merge reads the comments again anyway.
             shown = PLAN_OUTLOOKS.of(context.state).get(plan)
             unread = (ObservedFinding(plan, FindingKind.UNREAD_COMMENTS),)
-            findings = shown.comment_findings if shown and shown.has_review else unread
+            findings = shown.comment_findings if shown and _needs_comments(plan, shown, audience) else unread
             lifetime = RUNNER_CHECK_INTERVAL
         self._cache[plan] = _CachedFindings(threads, findings, Instant(context.now + lifetime))
         return findings
+
+
+def _needs_comments(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> bool:
+    """Return whether ``plan`` has pull requests and waits for a person, who might merge them now."""
+    is_held = outlook.position.condition in (PlanCondition.STANDS_STILL, PlanCondition.WORKFLOWS)
+    return outlook.has_review or (is_held and bool(find_open_pulls(plan, audience)))
 
 
 def _may_have_agents(state: State) -> bool:

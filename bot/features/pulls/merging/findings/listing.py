@@ -7,6 +7,7 @@ from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.dropped_work import list_drop_findings
+from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
 from bot.features.pulls.merging.listing import judge_completion
 from bot.features.pulls.merging.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
 from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
@@ -21,7 +22,7 @@ from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, l
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merges import PinnedPull
-from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
@@ -50,6 +51,21 @@ class UsersFinding(Finding):
     library: PinnedPull | None = None
     unread: tuple[RepoId, ...] = ()
     """The repositories whose manifests might name further users."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanObjection(Finding):
+    """The finding that the reviewer of a plan objects."""
+
+    is_outdated: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class OpenQuestion(Finding):
+    """The finding that an agent waits for a person's word."""
+
+    is_left_out: bool = False
+    """Whether the merge leaves the issue undone, which then is no finding of its own."""
 
 
 def foresee_scope(
@@ -82,8 +98,9 @@ def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
     issues = {pull: sorted(list_issues_worked_on(pull, audience.state, with_inferred=True)) for pull in pulls}
     observed = [*_list_observed(scope, audience)]
     missing = [finding.item for finding in observed if finding.item and finding.kind is FindingKind.MISSING]
-    questions = [*_list_questions((*pulls, *(issue for pull in pulls for issue in issues[pull]), *missing), audience)]
-    unchanged = {finding.item for finding in questions if finding.kind is FindingKind.NO_CHANGE}
+    taken = (*pulls, *(issue for pull in pulls for issue in issues[pull]))
+    questions = [*_list_questions(taken, missing, audience)]
+    asking = {finding.item for finding in questions}
     findings = [
         *(finding for pull in pulls for finding in _list_work_findings(pulls[pull], issues[pull], audience)),
         *_list_plan_objections(pulls, audience),
@@ -91,7 +108,7 @@ def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
         *filter(None, (find_pending_change(pull, audience.state) for pull in pulls)),
         *_list_open_wishes(pulls, audience.state),
         *_list_answers_without_change(pulls, scope.comments, audience),
-        *(finding for finding in observed if not (finding.kind is FindingKind.MISSING and finding.item in unchanged)),
+        *(finding for finding in observed if not (finding.kind is FindingKind.MISSING and finding.item in asking)),
         *filter(None, (find_rerun_by_hand(pull, audience.state) for pull in pulls)),
         *_list_new_sources(pulls.values()),
         *_list_outside_users(pulls.values(), audience),
@@ -138,29 +155,32 @@ def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience:
 
 
 def _list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
-    """Yield the objections of the newest review of each plan that covers one of ``pulls``."""
+    """Yield the objections to each plan whose review covers one of ``pulls``, also outdated ones."""
     for plan, review in sorted(PLAN_REVIEWS.of(audience.state).items(), key=lambda row: row[0]):
-        if review.stage is not PlanReviewStage.DONE or all(pull not in pulls for pull, _ in review.heads):
+        if not review.findings or all(pull not in pulls for pull, _ in review.heads):
             continue
-        if not all(map(audience.can_name_repo, review.repos)):  # Its objections may be about hidden work.
+        if not all(map(audience.can_name_repo, review.quotable_repos)):  # Its objections may be about hidden work.
             continue
         if objections := read_plan_objections(review, audience.words):
-            yield Finding(
+            yield PlanObjection(
                 FindingKind.PLAN_REVIEWER_OBJECTS,
                 plan,
-                version=review.findings or "",
+                version=review.findings,
                 objections=objections,
-                sources=review.repos,
+                sources=review.quotable_repos,
                 act_on=(plan,),
+                is_outdated=has_outdated_result(plan, review, audience.state, audience.words),
             )
 
 
-def _list_questions(items: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
-    for item in items:
+def _list_questions(taken: Iterable[IssueId], missing: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
+    for item in (*taken, *missing):
         if audience.is_open(item) and (question := find_open_question(item, audience.state)):
             kind = FindingKind.NO_CHANGE if question.unchanged_in else FindingKind.QUESTION
             words = strip_invisible_characters(audience.words(question.text) or "")
-            yield Finding(kind, item, version=question.text, agent_words=words, act_on=(item,))
+            yield OpenQuestion(
+                kind, item, version=question.text, agent_words=words, act_on=(item,), is_left_out=item in missing
+            )
 
 
 def _list_open_wishes(pulls: Collection[IssueId], state: State) -> Iterator[Finding]:

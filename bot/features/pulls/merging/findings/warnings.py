@@ -5,8 +5,9 @@ from collections.abc import Collection, Sequence
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.comments.sending import format_sending_command
-from bot.features.pulls.merging.findings.listing import UsersFinding
+from bot.features.pulls.merging.findings.listing import OpenQuestion, PlanObjection, UsersFinding
 from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Weight
 from bot.findings.remark import Remark
@@ -56,9 +57,7 @@ def word_warnings(
         assert warning.item is not None
         finding = word_finding(warning, language)
         verdict = _word_verdict(warning, language)
-        happened = finding.words
-        if isinstance(warning, UsersFinding) and warning.library:
-            happened = describe_outside_users(warning.library, warning.unread, audience, language)
+        happened = _add_circumstances(finding.words, warning, audience, language)
         is_step_repeated = steps[position + 1 : position + 2] == [steps[position]] and not warning.comment
         sentences = (verdict, happened, "" if is_step_repeated else steps[position][1])
         row = WordedWarning(
@@ -73,6 +72,20 @@ def word_warnings(
         worded.append(row)
     # A commit that weakens the tests of a whole pull request is a finding about each of its issues.
     return [*dict.fromkeys(worded)]
+
+
+def _add_circumstances(words: str, warning: Finding, audience: Audience, language: Language) -> str:
+    """Return what happened, which for some findings is more than the ``words`` of their kind."""
+    say = MERGE_TEXTS[language]
+    match warning:
+        case UsersFinding(library=library) if library:
+            return describe_outside_users(library, warning.unread, audience, language)
+        case PlanObjection(is_outdated=True):
+            return " ".join((str(say.outdated_review()), words))
+        case OpenQuestion(kind=FindingKind.QUESTION, is_left_out=True):
+            return " ".join((words, str(say.in_no_pull())))
+        case _:
+            return words
 
 
 def _word_verdict(warning: Finding, language: Language) -> str:

@@ -1,7 +1,9 @@
 """Says how far each step of a pull request's merge has got. A step counts as passed only on evidence."""
 
-from bot.basics.vocabulary import Language, PinStage
+from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.arguments import MergeStepName, MergeStepRow, MergeStepState
+from bot.record.snapshots import RunKind
+from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull
@@ -48,6 +50,9 @@ def list_merge_steps(
         MergeStepName.MERGE: finder.find_merge_state(),
         MergeStepName.BRANCH: finder.find_branch_state(),
     }
+    lacks_ci = states[MergeStepName.BRANCH] is MergeStepState.SKIPPED and not _has_known_ci(pinned.pull, state)
+    if lacks_ci and states[MergeStepName.CHECKS] is MergeStepState.PASSED:
+        del states[MergeStepName.CHECKS], states[MergeStepName.BRANCH]
     texts = TEXTS[language]
     test = finder.find_own_test()
     return tuple(
@@ -67,6 +72,12 @@ def list_merge_steps(
         for name, step_state in states.items()
         if step_state
     )
+
+
+def _has_known_ci(pull: IssueId, state: State) -> bool:
+    """Return whether ecos has heard of a check of ``pull`` or its repository, which keeps those of a merged one."""
+    runs = (run for item in (pull, make_repository_item_id(pull.repo)) for run in CI_RUNS.of(state).get(item, ()))
+    return any(run.kind is not RunKind.GATE for run in runs)
 
 
 class _StepFinder:

@@ -13,6 +13,7 @@ from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanRev
 from bot.features.agents.runs.service.jobs import plan_review_material as material
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
+from bot.features.pulls.merging.findings.reviewed_heads import is_outdated, list_open_heads
 from bot.findings.stored import read_pull_proofs
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
@@ -43,7 +44,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
         for plan in sorted(JOINT_RUNS.of(state)):
             if not is_open_issue_in_served_repo(plan, state):
                 continue
-            heads = completion.list_open_heads(plan, state)
+            heads = list_open_heads(plan, state)
             runs = (AGENT_RUNS.of(state).get(issue) for pull, _ in heads for issue in list_pull_members(pull, state))
             attempts = [attempt for run in runs if run for attempt in run.attempts]
             # Turning the reviewer on must not spend money on the plans that were done before.
@@ -80,7 +81,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
             # An agent's token must not use up the limits of another agent.
             profile=reviewer.profile if caller.for_terminal else author,
             stage=PlanReviewStage.RUNNING,
-            heads=completion.list_open_heads(plan, caller.state),
+            heads=list_open_heads(plan, caller.state),
             repos=material.list_shareable_repos(caller, plan),
             name=lease.token,
         )
@@ -111,7 +112,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
         state = caller.state
         booking = find_job_booking(lease.token, state)
-        heads = completion.list_open_heads(lease.item, state)
+        heads = list_open_heads(lease.item, state)
         if booking is None or not heads or not has_state(lease.item, ItemState.OPEN, state):
             return False
         # An agent that has begun is paid for, and may finish while the merge waits.
@@ -147,7 +148,7 @@ def _lacks_review(plan: IssueId, heads: PullHeads, view: JobView) -> bool:
         return False
     if earlier is None or not earlier.number or rules.is_retry_due(earlier, view.now):
         return True
-    if not completion.is_outdated(plan, earlier, view.state, view.get_stored_text):
+    if not is_outdated(plan, earlier, view.state, view.get_stored_text):
         return False
     return not completion.stands_despite_repairs(plan, earlier, view.state, view.get_stored_text)
 
