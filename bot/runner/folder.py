@@ -68,6 +68,8 @@ class SavedAttempt:
     """Whether the last agent finished without a change, although one was needed."""
     reviews: SavedReviews | None = None
     before_mend: WorkBeforeMend | None = None
+    answer_on_files: str | None = None
+    """Why the author has left files broken. It is ``None`` until the author has had its round for them."""
 
     @property
     def has_ended_with_pull(self) -> bool:

@@ -163,7 +163,7 @@ class AttemptExecutor:
         saved.awaits_approval = awaits_approval
         if is_success:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, reviews=None)
-            saved = replace(saved, was_idle=False, last_words="")
+            saved = replace(saved, was_idle=False, last_words="", answer_on_files=None)
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))

@@ -38,7 +38,7 @@ LONG_PUSH_SECONDS = 60
 MAX_JOINT_PUSH_TRIES = 20
 """How often the work is tested and a push is tried on a plan's branch, to which other machines push too."""
 MENDING_TRIES = 2
-"""The further tries with a reviewer: one for the author's mend, and one for the work from before it."""
+"""The further tries for a round of the author: one for its mend, and one for the work from before it."""
 
 
 class WorkJudge:
@@ -80,10 +80,9 @@ class WorkJudge:
         if collected:
             self._branch_lock.note_end_of_agent()
         tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
-        if self._parts.profile.reviewer_profile:
-            tries += MENDING_TRIES
         try:
-            for _ in range(tries):
+            while tries + self._round.count * MENDING_TRIES > 0:
+                tries -= 1
                 await self._branch_lock.acquire(workspace)
                 self._claim.begin_stage(stage, "testing")
                 changes = collected or await workspace.collect_changes()
@@ -164,21 +163,23 @@ class WorkJudge:
                 passed=self._describe_pass(workspace, workspace.head_commit, passed),
             )
         review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
-        if review and changes.edited and await self._round.is_due(review):
+        own_commit = commit or workspace.published_commit
+        files = await self._tester.check_files(workspace, own_commit) if own_commit else None
+        if changes.edited and (complaints := await self._round.find_due_complaints(review, files)):
             await self._branch_lock.release()
-            await self._round.run(workspace, surroundings, context, review)
+            await self._round.run(workspace, surroundings, context, complaints)
             return None
         if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
             self._claim.begin_stage("push", "pushing")
             if await workspace.rebase_onto_newest_tip():
                 return None
-        own_commit = commit or workspace.published_commit
         is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
         proof = replace(
             passed.proof,
             broke_off=self._files.read_saved_attempt().broke_off,
             unpublished=unpublished,
             review=review,
+            files=files and self._round.add_answer(files),
             merged_onto=workspace.head_commit if is_clean_merge else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
         )

@@ -5,11 +5,12 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, CommitProof, EarlierTestsCheck
+from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.work_files import check_work_files
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
@@ -143,6 +144,10 @@ class WorkTester:
             fault = self._blame.judge_base_without_result(workspace, judgement.base_run)
             return fault or _blame_tests(compare_runs(SuiteRun(), run).new_failures)
         return _blame_tests(new_failures)
+
+    async def check_files(self, workspace: Workspace, commit: str) -> FileCheck:
+        """Hold the files that ``commit`` changes against their earlier versions."""
+        return await check_work_files(self._parts.workspaces, self._job, self._build_target(workspace, commit))
 
     def _build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
         base = self._blame.get_base(workspace)

@@ -159,6 +159,7 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         proof,
         earlier_tests=known.earlier_tests or proof.earlier_tests,
         review=proof.review or known.review,
+        files=known.files or proof.files,
         merged_onto=proof.merged_onto or known.merged_onto,
         uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
         unpublished=known.unpublished or proof.unpublished,

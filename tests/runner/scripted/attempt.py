@@ -8,7 +8,7 @@ import pytest
 from msgspec import structs
 
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.record.proof import ModelReview, ReviewFailure, ReviewFinding
+from bot.record.proof import BrokenFile, FileCheck, FileFault, ModelReview, ReviewFailure, ReviewFinding
 from bot.runner.agents import supervise
 from bot.runner.attempt import judge, work_tests
 from bot.runner.attempt.executor import AttemptExecutor
@@ -140,6 +140,7 @@ class ScriptedAttempt:
         monkeypatch.setattr(ReviewJob, "run", self.review)
         monkeypatch.setattr(judge, "open_or_update_pull", returning(PullRequest(2, "open")))
         monkeypatch.setattr(work_tests, "read_uncovered_folders", self.read_uncovered_folders)
+        monkeypatch.setattr(work_tests, "check_work_files", self.check_work_files)
 
     async def run(self, *turns, **job):
         """Run an attempt in which the agent has these ``turns``, and return its result."""
@@ -178,6 +179,11 @@ class ScriptedAttempt:
         if words == "fails":
             return ModelReview("judge", ReviewFailure.FAILED)
         return ModelReview("judge", findings=(ReviewFinding(words),) if words else ())
+
+    async def check_work_files(self, workspaces, job, target):
+        """Find a fault in the work `broken`."""
+        broken = (BrokenFile("a.json", FileFault.DOES_NOT_PARSE, 2),) if "broken" in target.commit else ()
+        return FileCheck(1, broken, len(broken))
 
     async def read_uncovered_folders(self, git, commit, commands):
         return (f"folder of {commit}",)

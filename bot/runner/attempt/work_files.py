@@ -1,0 +1,50 @@
+"""Checks the files that the commit of an attempt changes, and whether those that were broken earlier are mended."""
+
+from bot.basics.frozen import replace
+from bot.record.proof import MAX_PROOF_ROWS, FileCheck
+from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.testing.changed_files import check_changed_files
+from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner_api.runs import RunnerJob
+
+
+async def check_work_files(workspaces: WorkspaceStore, job: RunnerJob, target: CheckoutTarget) -> FileCheck:
+    """Return the check of the commit ``target``, with the faults that remain of its issue. Raises Outage, OSError."""
+    git = workspaces.get_clone(target.base.remote).git
+    starts = await StartFinder(workspaces, target).find_starts(target.commit)
+    # A merge with conflicts has two starts, and what either had broken is not the agent's doing.
+    checks = [await check_changed_files(git, start, target.commit) for start in starts]
+    own = min(checks, key=lambda check: check.broken_count)
+    earlier = get_earlier_check(job)
+    if not (earlier and earlier.broken):
+        return own
+    fork = (await git("merge-base", target.base.commit, target.commit)).strip()
+    return add_remaining_faults(
+        own, earlier, await check_changed_files(git, fork, target.commit), is_joint=bool(job.joint)
+    )
+
+
+def get_earlier_check(job: RunnerJob) -> FileCheck | None:
+    """Return the newest check among the commits that were published for the issue of ``job``."""
+    checks = (row.files for row in reversed(job.judged_commits) if row.issue == job.number)
+    return next(filter(None, checks), None)
+
+
+def add_remaining_faults(own: FileCheck, earlier: FileCheck, of_branch: FileCheck, *, is_joint: bool) -> FileCheck:
+    """Return ``own`` with those faults of the whole branch that belong to the issue whose last check is ``earlier``."""
+    paths = {file.path for file in earlier.broken}
+    remaining = [file for file in of_branch.broken if file.path in paths or not is_joint]
+    broken = [*dict.fromkeys((*own.broken, *remaining))]
+    return replace(
+        own,
+        broken=tuple(broken[:MAX_PROOF_ROWS]),
+        broken_count=max(len(broken), own.broken_count, 0 if is_joint else of_branch.broken_count),
+        agent_reason=earlier.agent_reason if remaining else "",
+    )
+
+
+def has_new_faults(check: FileCheck, earlier: FileCheck | None) -> bool:
+    """Return whether ``check`` has a kind of fault in a file, for which the agent has not had its round yet."""
+    known = {(file.path, file.fault) for file in earlier.broken} if earlier else set()
+    return any((file.path, file.fault) not in known for file in check.broken)
