@@ -30,6 +30,8 @@ class Check:
     """The folder of the workspace's member in which it runs. It is empty for the project's own folder."""
     is_default: bool = False
     """Whether it is ecos's own call of a test program, which is not needed if the project calls that in any way."""
+    variables: tuple[tuple[str, str], ...] = ()
+    """The environment variables that only this command gets."""
 
 
 @dataclass(frozen=True, slots=True)

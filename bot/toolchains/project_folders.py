@@ -46,5 +46,8 @@ def enter_folder(files: ProjectFiles, folder: str) -> ProjectFiles:
     return ProjectFiles(
         names={path.partition("/")[0] for path in paths},
         texts={path.removeprefix(prefix): text for path, text in files.texts.items() if path.startswith(prefix)},
+        submodules={
+            path.removeprefix(prefix): commit for path, commit in files.submodules.items() if path.startswith(prefix)
+        },
         paths=paths,
     )

@@ -1,8 +1,8 @@
 """The names of tests, from the output and the reports of real programs, and the options that ask for them."""
 
 import io
-import re
 import json
+import re
 import shlex
 from pathlib import Path
 

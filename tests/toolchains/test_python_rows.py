@@ -157,7 +157,7 @@ POETRY_GROUP = f"{POETRY}[tool.poetry.group.dev.dependencies]\n"
     ("texts", "is_proposed"),
     [
         ({"backend/requirements.txt": "flask"}, True),
-        ({"requirements/production.txt": "flask"}, False),
+        ({"requirements/production.txt": "flask"}, True),
         ({"Pipfile": ""}, False),
         ({"pyproject.toml": f'{POETRY_GROUP}pytest-asyncio = "*"'}, False),
         ({"pyproject.toml": f'{POETRY}package-mode = false\ndependencies.flask = "*"'}, False),

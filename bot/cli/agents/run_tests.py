@@ -46,7 +46,7 @@ def tests_command(
     """Propose the tests, build, type checks and linters that each repository has, with their set-up.
 
     ecos finds them in manifests, task files and pre-commit's settings, also in subfolders and on the branches of open
-    plans. It knows uv, pip, Poetry, npm, pnpm, yarn, bun, cargo, go, Pester, make, just and Task.
+    plans. It knows uv, pip, Poetry, npm, pnpm, yarn, bun, cargo, go, Pester, make, just, Task, tox and nox.
 
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
     for that repository. Commands that you have accepted earlier stay.

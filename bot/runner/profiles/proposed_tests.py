@@ -1,6 +1,8 @@
 """Gathers the proposed commands of several repositories, and says why one gets none."""
 
 import asyncio
+import posixpath
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field, replace
@@ -16,6 +18,8 @@ from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.toolchains.proposals.selection import CommandList, Selection
+
+_MAX_NAMED_PLACES = 10
 
 GitHubOpener = Callable[[], AbstractAsyncContextManager[GitHub]]
 
@@ -91,12 +95,28 @@ def propose_tests(
 def _describe_limits(repository: str, selection: Selection, profiles: Sequence[AgentLaunchProfile]) -> Iterator[str]:
     if selection.missing_programs:
         yield f"{repository} has checks that need {', '.join(selection.missing_programs)}, which is not on the PATH."
+    if selection.unrun_tests:
+        yield describe_unrun_tests(repository, selection.unrun_tests)
     for profile in profiles:
         own_setup = replace(profile, accepted={}).setup_commands_for(repository)
         if selection.commands.test and not profile.takes_accepted_tests(repository):
             yield f"The profile {profile.name} has its own `test` for {repository}, and will not run these commands."
         elif selection.commands.setup and own_setup:
             yield f"The profile {profile.name} has its own `setup` for {repository}, which runs instead of this one."
+
+
+def describe_unrun_tests(repository: str, paths: Sequence[str]) -> str:
+    """Return a sentence that names files of tests, and several in one folder by that folder."""
+    names_by_folder = defaultdict[str, list[str]](list)
+    for path in paths:
+        names_by_folder[posixpath.dirname(path)].append(path)
+    places = [
+        names[0] if len(names) == 1 else f"{len(names)} in {folder or '.'}/"
+        for folder, names in names_by_folder.items()
+    ]
+    further = sum(map(len, [*names_by_folder.values()][_MAX_NAMED_PLACES:]))
+    listed = ", ".join((*places[:_MAX_NAMED_PLACES], *([f"and {further} more"] if further else [])))
+    return f"{repository} has files of tests that no command runs: {listed}. --ask-agent looks for one."
 
 
 async def _fetch_selections(

@@ -7,8 +7,9 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import PurePosixPath
 
-from bot.toolchains.checks import split_name
+from bot.toolchains.checks import classify_name, split_name
 from bot.toolchains.proposals.programs import NODE_MANAGERS, PYTHONS, get_program, list_operands, unwrap_call
+from bot.toolchains.python.environments import UNKNOWN
 from bot.toolchains.suites.calls import Call, ManifestScript, Step, split_calls
 
 _PRINTING_PROGRAMS = {"echo", "printf", "write-host", "write-output", "grep", "test", "[", "[[", "which", "command"}
@@ -35,7 +36,7 @@ _OUTSIDE_PATH = re.compile(r"/(?!tmp/|dev/)\w+/|~|\\\\|[\w.@-]+:")
 """Matches the start of a path on another machine, or outside of the checkout."""
 _LASTING_VERBS = {"watch", "serve", "server", "dev", "start", "preview", "runserver"}
 _HARMFUL_OPTION = re.compile(
-    r"--(?:fix|fix-only|write|apply|apply-unsafe|in-place|update-?[sS]napshots?|snapshot-update"
+    r"--(?:fix|fix-only|write|write-changes|apply|apply-unsafe|in-place|update-?[sS]napshots?|snapshot-update"
     r"|watch|watchAll|hot|looponfail|ui|open|serve|inspect-brk|pdb|push|publish|deploy)(?:=(?!false|never).*)?"
 )
 _HARMFUL_WORDS_BY_PROGRAM: dict[str, tuple[str, ...]] = {
@@ -43,6 +44,7 @@ _HARMFUL_WORDS_BY_PROGRAM: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("prettier", "gofmt", "gofumpt", "goimports", "shfmt", "codespell", "ava", "pyright"), ("-w",)),
     **dict.fromkeys(("clang-format", "autopep", "yapf", "autoflake", "docformatter"), ("-i",)),
     "jest": ("-u",),
+    "markdownlint": ("-f",),
     **dict.fromkeys(("terraform", "tofu"), ("apply",)),
     **dict.fromkeys(NODE_MANAGERS, ("-g", "--global", "version", "link", "update", "fix")),
     **dict.fromkeys(("lerna", "changeset"), ("version",)),
@@ -86,6 +88,8 @@ def is_harmful(step: Step) -> bool:
         return False
     call = unwrap_call(step)
     program = get_program(call)
+    if program == UNKNOWN:
+        return True
     if program in _PRINTING_PROGRAMS or re.match(r"\w+=", call.words[0]):
         return False
     operands = list_operands(call)
@@ -131,7 +135,7 @@ def _has_harmful_verb(call: Call, program: str, operands: list[str]) -> bool:
         return is_unknown_target or any(map(_OUTSIDE_PATH.match, operands))
     if program == "pre-commit":
         # Most of its usual hooks mend what they find.
-        return len(operands) < 2
+        return len(operands) < 2 or not classify_name(operands[1])
     if program == "vite":
         return "build" not in operands
     names = [re.split(r"[/\\]", call.words[0])[-1]]

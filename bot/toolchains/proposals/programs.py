@@ -10,7 +10,7 @@ _ASSIGNMENT = re.compile(r"\w+=")
 _OPTIONS_WITH_VALUE = {
     *("--with", "--group", "--extra", "--python", "--package", "--from", "--env-file", "--project", "--directory"),
     *("--filter", "-F", "--prefix", "-C", "--dir", "--cwd", "--workspace", "--source", "--reporter", "-e", "-p", "-n"),
-    "-f",
+    *("-f", "--hook-stage"),
 }
 FOLDER_OPTIONS = ("--directory", "--prefix", "-C", "--dir", "--cwd")
 
@@ -25,7 +25,8 @@ def unwrap_call(call: Call) -> Call:
 
 def get_program(call: Call) -> str:
     """Return the name of the program of ``call``, without a version such as the one in ``eslint@9``."""
-    return name_program(re.sub(r"(?<=\w)@.*", "", call.words[0]))
+    name = name_program(re.sub(r"(?<=\w)@.*", "", call.words[0]))
+    return "pre-commit" if name in ("pre_commit", "prek") else name
 
 
 def list_operands(call: Call) -> list[str]:

@@ -2,18 +2,22 @@
 
 import posixpath
 import re
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from functools import lru_cache
 
-from bot.toolchains.checks import Check, Proposal, list_named_checks
+from bot.toolchains.checks import Check, CheckKind, Proposal, list_named_checks
 from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.project_folders import DOCUMENT_FOLDERS, enter_folder, is_project_folder, list_project_folders
+from bot.toolchains.python.nox import NOX_FILE, read_nox_sessions
 from bot.toolchains.python.pytest_command import list_test_files
+from bot.toolchains.python.tox import read_tox_environments
 from bot.toolchains.suites.task_files import TASK_FILE_NAMES, list_tasks
 from bot.toolchains.table import ALL_TOOLCHAINS, is_manifest
 from bot.toolchains.toolchain import BasicToolchain, ProjectFiles
 
+PYTHON_RUNNERS = {"tox": ("-e",), "nox": ("-s",), "pre-commit": ("run", "--all-files")}
+"""The programs that need not be on the PATH, since they are Python packages, with their words before a task's name."""
 _IN_CI = (("CI", "true"),)
 _OTHER_REQUIREMENTS = re.compile(r"(?:(?P<project>.+)/)?(?:requirements/[^/]+|tests?/[^/]*requirements[^/]*)\.txt")
 _MAX_READ_TESTS = 3
@@ -37,6 +41,10 @@ class Project:
         """Return ``words`` as a command that runs in this project, or in one of its members."""
         folder = posixpath.join(self.folder, member) if member else self.folder
         return ProjectCommand(words, folder, (*_IN_CI, *self.proposal.variables))
+
+    def place_check(self, check: Check) -> ProjectCommand:
+        command = self.place_command(check.words, check.member)
+        return replace(command, variables=tuple(dict((*check.variables, *command.variables)).items()))
 
 
 def list_needed_paths(files: ProjectFiles) -> list[str]:
@@ -66,16 +74,27 @@ def find_projects(files: ProjectFiles, has_program: Callable[[str], bool]) -> li
 
 
 def list_task_checks(files: ProjectFiles, has_program: Callable[[str], bool]) -> Iterator[tuple[Check, ProjectCommand]]:
-    """Yield the checks among the tasks of make, just, Task and pre-commit, each with its command."""
+    """Yield the checks among the tasks of make, just, Task, tox, nox and pre-commit, each with its command."""
     for folder in _list_folders(files):
-        for program, names in list_tasks(enter_folder(files, folder).texts).items():
-            start = (program, "run", "--all-files") if program == "pre-commit" else (program,)
+        for check in _list_folder_checks(enter_folder(files, folder).texts):
+            program = check.words[0]
             # pre-commit reads only the settings in the root.
-            if names and has_program(program) and not (folder and program == "pre-commit"):
-                for check in list_named_checks(start, names):
-                    # In a manual's folder, that task counts what is documented.
-                    if not (check.words[-1] == "coverage" and posixpath.basename(folder) in DOCUMENT_FOLDERS):
-                        yield check, ProjectCommand(check.words, folder, _IN_CI)
+            if (program not in PYTHON_RUNNERS and not has_program(program)) or (folder and program == "pre-commit"):
+                continue
+            # In a manual's folder, that task counts what is documented.
+            if not (check.words[-1] == "coverage" and posixpath.basename(folder) in DOCUMENT_FOLDERS):
+                yield check, ProjectCommand(check.words, folder, _IN_CI)
+
+
+def _list_folder_checks(texts: Mapping[str, str]) -> Iterator[Check]:
+    tasks = list_tasks(texts)
+    tasks["tox"] = [*read_tox_environments(lambda path: texts.get(path, ""))]
+    tasks["nox"] = [*read_nox_sessions(texts.get(NOX_FILE, ""))]
+    for program in sorted(tasks, key=lambda name: name == "pre-commit"):
+        for check in list_named_checks((program, *PYTHON_RUNNERS.get(program, ())), tasks[program]):
+            # The tests run in the project's own environment, which has the stand-ins.
+            if program not in ("tox", "nox") or check.kind not in (CheckKind.TESTS, CheckKind.BUILD):
+                yield check
 
 
 def _list_folders(files: ProjectFiles) -> list[str]:
@@ -84,4 +103,4 @@ def _list_folders(files: ProjectFiles) -> list[str]:
 
 @lru_cache(maxsize=20_000)
 def _is_project_file(name: str) -> bool:
-    return name in TASK_FILE_NAMES or is_manifest(name, ALL_TOOLCHAINS)
+    return name in (*TASK_FILE_NAMES, NOX_FILE, "tox.toml", "hatch.toml") or is_manifest(name, ALL_TOOLCHAINS)

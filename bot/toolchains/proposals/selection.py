@@ -1,24 +1,28 @@
 """Selects the commands to propose: each harmless check once, and the set-up that these need."""
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+import posixpath
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import filterfalse
 
-from bot.toolchains.checks import Check, CheckKind
+from bot.toolchains.checks import Check, CheckKind, classify_name
 from bot.toolchains.earlier_suite.trace import trace_commands
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.harm import asks_only_to_check, is_harmful
 from bot.toolchains.proposals.programs import FOLDER_OPTIONS, PYTHONS, get_program
-from bot.toolchains.proposals.projects import Project, find_projects, list_task_checks
+from bot.toolchains.proposals.projects import PYTHON_RUNNERS, Project, find_projects, list_task_checks
 from bot.toolchains.proposals.tool_runs import ToolRun, list_tool_runs
+from bot.toolchains.proposals.unrun_tests import list_unrun_tests
+from bot.toolchains.python.tox import TOX_FILES
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import CommitFiles
 from bot.toolchains.toolchain import ProjectFiles
 
 _MANAGERS = {"npm", "pnpm", "yarn", "bun", "uv", "poetry", "pipenv", "pdm", "hatch", "go", "cargo", "just", "task"}
 """The programs that no set-up installs, so that a script which calls one needs it on the PATH."""
-_INSTALLERS = ("uv", "uvx", "pipx", "poetry", "pdm", "hatch", "tox", "nox")
-"""The programs with which a task gets its Python packages itself."""
+_ISOLATING_PROGRAMS = ("uvx", "pipx", "tox", "nox")
+"""The programs that install what they run apart from the project's packages."""
+_PYTHON_MANAGERS = ("uv", "poetry", "pdm", "hatch")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +41,9 @@ class Selection:
     unread_paths: frozenset[str]
     """The files that a command would use, and whose texts were not given. A check with such a file is left out."""
     missing_programs: tuple[str, ...]
-    """The programs that are not installed, and with which a further folder would get commands."""
+    """The programs that are not installed, and with which there would be further commands."""
+    unrun_tests: tuple[str, ...]
+    """The files of tests on the default branch that no proposed or accepted command runs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +55,8 @@ class _Candidate:
     project: Project | None = None
     """The project whose row has proposed it. A task has none."""
     is_last_choice: bool = False
+    packages: frozenset[str] = frozenset()
+    """The Python packages that it takes from the project, besides the tools in ``runs``."""
     setup: tuple[ProjectCommand, ...] = ()
     """The commands that install its tools, after the project's set-up."""
 
@@ -72,6 +80,12 @@ class _Branches:
         self.unread_paths |= files.requested - files.contents.keys()
         return [step for step in steps if isinstance(step, Call) and step.words]
 
+    def list_unrun_tests(self, commands: Iterable[ProjectCommand]) -> tuple[str, ...]:
+        kinds = (None, CheckKind.TESTS, CheckKind.SEVERAL)
+        calls = [self.list_calls(command, 0) for command in commands if classify_name(command.words[-1]) in kinds]
+        # What pytest's tests import does not matter here, so their texts are not asked for.
+        return list_unrun_tests(replace(self._files[0], requested=set()), calls)
+
     def is_harmless(self, command: ProjectCommand) -> bool:
         """Return whether all that ``command`` can lead to is known and harmless, on each branch."""
         for files in self._files:
@@ -94,6 +108,7 @@ def select_commands(
     tracer = _Branches(branches)
     projects: list[Project] = []
     chosen: list[_Candidate] = []
+    missing: set[str] = set()
     for branch, files in enumerate(branches):
         found = find_projects(files, has_program)
         # The set-up must also work on the default branch, so that branch's own wins.
@@ -102,11 +117,17 @@ def select_commands(
         known = {
             (command.words, command.folder) for command in (*accepted.test, *(earlier.command for earlier in chosen))
         }
-        candidates = [
-            candidate
-            for candidate in _list_candidates(files, found, has_program, tracer, branch)
-            if (candidate.command.words, candidate.command.folder) not in known
-        ]
+        candidates = []
+        for candidate in _list_candidates(files, found, has_program, tracer, branch):
+            started = _find_runner(candidate, files, found, has_program)
+            if started is None:
+                if not candidate.runs <= accepted_runs:
+                    missing.add(candidate.command.words[0])
+            elif (usable := _add_python_environment(started, found)) and (
+                usable.command.words,
+                usable.command.folder,
+            ) not in known:
+                candidates.append(usable)
         single = [candidate for candidate in candidates if not _only_gathers_suites(candidate, candidates)]
         chosen = _choose(sorted(single, key=_rank), chosen, accepted_runs)
     tests = [candidate.command for candidate in sorted(chosen, key=lambda candidate: candidate.check.kind.value)]
@@ -116,8 +137,10 @@ def select_commands(
     wanted += dict.fromkeys(command for candidate in chosen for command in candidate.setup)
     known = {(command.words, command.folder) for command in accepted.setup}
     setup = [command for command in wanted if (command.words, command.folder) not in known]
-    missing = _list_missing_programs(branches[0], projects, has_program)
-    return Selection(CommandList(tuple(setup), tuple(tests)), frozenset(tracer.unread_paths), missing)
+    missing.update(_list_missing_programs(branches[0], projects, has_program))
+    unrun_tests = tracer.list_unrun_tests((*accepted.test, *tests))
+    commands = CommandList(tuple(setup), tuple(tests))
+    return Selection(commands, frozenset(tracer.unread_paths), tuple(sorted(missing)), unrun_tests)
 
 
 def _list_missing_programs(
@@ -135,22 +158,19 @@ def _list_missing_programs(
 def _list_candidates(
     files: ProjectFiles, projects: Sequence[Project], has_program: Callable[[str], bool], tracer: _Branches, branch: int
 ) -> Iterator[_Candidate]:
-    """Yield the checks of ``projects`` and the tasks that are harmless, and can run on this machine."""
-    own = [
-        (check, project.place_command(check.words, check.member), project)
-        for project in projects
-        for check in project.proposal.checks
-    ]
+    """Yield the checks of ``projects`` and the tasks that are harmless, and whose package managers are installed."""
+    own = [(check, project.place_check(check), project) for project in projects for check in project.proposal.checks]
     tasks = [(check, command, None) for check, command in list_task_checks(files, has_program)]
     for check, command, project in (*own, *tasks):
         calls = tracer.list_calls(command, branch)
         if check.kind is CheckKind.FORMAT and not asks_only_to_check(calls):
             continue
         runs = list_tool_runs(calls)
+        # tox and nox would run the tests without the stand-ins, and hide their names.
+        if any(run.is_test for run in runs) and any(get_program(call) in ("tox", "nox") for call in calls):
+            continue
         if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
-            candidate = _Candidate(check, command, calls, runs, project)
-            if usable := candidate if check.is_default else _add_python_environment(candidate, projects):
-                yield usable
+            yield _Candidate(check, command, calls, runs, project)
 
 
 def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
@@ -159,14 +179,42 @@ def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:
     return get_program(call) not in _MANAGERS or has_program(get_program(call))
 
 
+def _find_runner(
+    task: _Candidate, files: ProjectFiles, projects: Sequence[Project], has_program: Callable[[str], bool]
+) -> _Candidate | None:
+    """Return ``task`` so that it finds tox, nox or pre-commit if it starts with one, or ``None`` if it cannot."""
+    program = task.command.words[0]
+    if program not in PYTHON_RUNNERS:
+        return task
+    in_folder = (project for project in projects if project.folder == task.command.folder)
+    source = next((project.proposal.tools[program] for project in in_folder if program in project.proposal.tools), None)
+    from_project = replace(task, packages=frozenset({program}))
+    # The project's own has its version and plugins. Yet a further installation could break the set-up of the tests.
+    if source and not source.setup:
+        return from_project
+    settings = (files.texts.get(posixpath.join(task.command.folder, name), "") for name in TOX_FILES)
+    plugins = ("--with", "tox-uv") if program == "tox" and any("uv-venv-" in text for text in settings) else ()
+    if has_program("uvx") and (plugins or not has_program(program)):
+        return replace(task, command=replace(task.command, words=("uvx", *plugins, *task.command.words)))
+    if has_program(program):
+        return task
+    return from_project if source else None
+
+
 def _add_python_environment(task: _Candidate, projects: Sequence[Project]) -> _Candidate | None:
     """Return a task or script so that it finds the Python packages that it needs, or ``None`` if it cannot."""
-    folders = {run.folder for run in task.runs if run.python_package}
-    folders |= {call.folder for call in task.calls if get_program(call) in PYTHONS}
+    if task.check.is_default:
+        return task
+    programs = set(map(get_program, task.calls))
+    folders = {task.command.folder} if task.packages else set()
+    packages = {*task.packages}
+    if programs.isdisjoint(_ISOLATING_PROGRAMS):
+        folders |= {run.folder for run in task.runs if run.python_package}
+        folders |= {call.folder for call in task.calls if get_program(call) in PYTHONS}
+        if programs.isdisjoint(_PYTHON_MANAGERS):
+            packages |= {run.python_package for run in task.runs} - {""}
     if not folders:
         return task
-    installs_itself = any(get_program(call) in _INSTALLERS for call in task.calls)
-    packages = set() if installs_itself else {run.python_package for run in task.runs} - {""}
     for project in projects:
         if project.proposal.task_prefix and folders == {project.folder} == {task.command.folder}:
             return _run_in_project(task, project, packages - {"pytest"})

@@ -36,7 +36,8 @@ _TOOLS_BY_OTHER_NAME = {
 }
 _RUNNERS = {
     *NODE_MANAGERS,
-    *("make", "just", "task", "pre-commit", "turbo", "lerna", "nx", "npm-run-all", "run-s", "run-p", "concurrently"),
+    *("make", "just", "task", "pre-commit", "tox", "nox"),
+    *("turbo", "lerna", "nx", "npm-run-all", "run-s", "run-p", "concurrently"),
     *("sh", "bash", "cmd", "pwsh", "powershell"),
 }
 """The programs that only lead to other calls."""
@@ -101,7 +102,7 @@ class ToolRun:
 def list_tool_runs(calls: Sequence[Call]) -> frozenset[ToolRun]:
     """Return what the ``calls`` of one command run. It is empty if they only print."""
     calls = [unwrap_call(call) for call in calls]
-    runs = frozenset(filter(None, map(_identify_run, calls)))
+    runs = frozenset(filter(None, map(identify_run, calls)))
     if runs or any(get_program(call) in _IDLE_PROGRAMS for call in calls):
         return runs
     # ecos cannot see what this runner does, as for a target that make builds by its own rules.
@@ -110,10 +111,11 @@ def list_tool_runs(calls: Sequence[Call]) -> frozenset[ToolRun]:
     return frozenset({ToolRun(" ".join(words), last.folder)})
 
 
-def _identify_run(call: Call) -> ToolRun | None:
+def identify_run(call: Call) -> ToolRun | None:
+    """Return what an unwrapped ``call`` checks or builds, or ``None`` if it only leads to other calls."""
     program = get_program(call)
     if program in PYTHONS and call.words[1:2] == ("manage.py",):
-        return _identify_run(call.skip_words(1))
+        return identify_run(call.skip_words(1))
     verb = "--test" if "--test" in call.words else "".join(call.words[1:2])
     for name in (f"{program} {verb}", program):
         if (tool := _TOOLS_BY_OTHER_NAME.get(name, name)) in _TOOLS:
@@ -124,7 +126,7 @@ def _identify_run(call: Call) -> ToolRun | None:
     if program in NODE_MANAGERS:
         # `yarn eslint .` starts a program, and no script.
         position = 2 if verb == "run" else 1
-        inner = _identify_run(call.skip_words(position)) if call.words[position:] else None
+        inner = identify_run(call.skip_words(position)) if call.words[position:] else None
         return inner if inner and inner.tool in _TOOLS else None
     is_script = call.words[0].endswith((".sh", ".ps1", ".cmd", ".bat"))
     if program in _RUNNERS or program in _IDLE_PROGRAMS or is_script or re.match(r"\w+=", call.words[0]):

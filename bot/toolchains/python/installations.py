@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from itertools import pairwise
 
 from bot.toolchains.checks import ToolSource
@@ -16,6 +17,7 @@ from bot.toolchains.python.requirements import (
     normalize_name,
     parse_requirement,
 )
+from bot.toolchains.python.stated_tests import StatedTests
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 
@@ -62,36 +64,58 @@ def _parse_pyproject(files: ProjectFiles) -> Table:
     return parse_toml(files.texts.get("pyproject.toml", ""))
 
 
-def list_installations(files: ProjectFiles, *, uses_uv: bool) -> list[Command] | None:
+def list_installations(files: ProjectFiles, stated: StatedTests, *, uses_uv: bool) -> list[Command] | None:
     """Return the arguments of each ``pip install`` that the tests need, or ``None`` if pip cannot install that."""
+    project = as_table(_parse_pyproject(files), "project")
+    lists = _complete_lists(files, stated)
+    from_files = tuple(word for path in lists.requirement_files for word in ("-r", path))
+    from_project: Command = ()
+    if is_installable(files):
+        from_project = ("-e", f".[{','.join(lists.extras)}]" if lists.extras else ".")
+    elif uses_uv and project and "dependencies" not in as_list(project.get("dynamic")):
+        known = {*map(normalize_name, as_table(project, "optional-dependencies"))}
+        extras = (name for name in lists.extras if normalize_name(name) in known)
+        from_project = ("-r", "pyproject.toml", *(word for name in extras for word in ("--extra", name)))
+    elif project.get("dependencies") and not from_files:
+        return None
+    from_project += tuple(word for name in lists.groups for word in ("--group", name))
+    if not from_files and not stated.packages and _needs_other_packages(files, installs_project=bool(from_project)):
+        return None
+    declared = list_declared_packages(files)
+    tools = [name for name in list_test_packages(files, stated) if name == "pytest" or name not in declared]
+    constraints = (word for path in stated.constraint_files for word in ("-c", path))
+    others = (*from_project, *constraints, *stated.packages, *tools)
+    if any("--hash" in files.texts.get(path, "") for path in lists.requirement_files):
+        # With hashes, pip takes nothing else in the same command.
+        return [*filter(None, (*(("-r", path) for path in lists.requirement_files), others))]
+    return [(*from_files, *others)] if from_files or others else []
+
+
+def _complete_lists(files: ProjectFiles, stated: StatedTests) -> StatedTests:
+    """Return ``stated``, with the files, extra and group that are named for tests unless it has lists of its own."""
+    main_files = (
+        ["requirements.txt"]
+        if "requirements.txt" in files.texts
+        else _find_requirement_file(files, "base|main|prod|production")
+    )
+    names_pytest = any(text.startswith("pytest") for text in stated.packages)
+    if names_pytest or stated.requirement_files or stated.extras or stated.groups:
+        # An installed project brings what it needs itself.
+        paths = [*([] if is_installable(files) else main_files), *stated.requirement_files]
+        return replace(stated, requirement_files=tuple(dict.fromkeys(paths)))
     pyproject = _parse_pyproject(files)
-    project = as_table(pyproject, "project")
-    extra = _choose_test_list(as_table(project, "optional-dependencies"))
+    extra = _choose_test_list(as_table(pyproject, "project", "optional-dependencies"))
     if extra is None and "pyproject.toml" not in files.names:
         setup_text = files.texts.get("setup.py", "") + files.texts.get("setup.cfg", "")
         extra_match = re.search(r"""\b(tests?|testing|dev)["']?\s*[:=][^\]]*?pytest""", setup_text)
         extra = extra_match[1] if extra_match else None
-    requirement_files = _list_requirement_files(files)
-    if not requirement_files and not project and has_python_tests(files):
-        requirement_files = _list_requirements_of_subfolder(files)
-    from_files = tuple(word for path in requirement_files for word in ("-r", path))
-    from_project: Command = ()
-    if is_installable(files):
-        from_project = ("-e", f".[{extra}]" if extra else ".")
-    elif uses_uv and project and "dependencies" not in as_list(project.get("dynamic")):
-        from_project = ("-r", "pyproject.toml", *(("--extra", extra) if extra else ()))
-    elif project.get("dependencies") and not from_files:
-        return None
-    if group := _choose_test_list(as_table(pyproject, "dependency-groups")):
-        from_project += ("--group", group)
-    if not from_files and _needs_other_packages(files, installs_project=bool(from_project)):
-        return None
-    declared = list_declared_packages(files)
-    tools = [name for name in list_test_packages(files) if name == "pytest" or name not in declared]
-    if any("--hash" in files.texts[path] for path in requirement_files):
-        # With hashes, pip takes nothing else in the same command.
-        return [*(("-r", path) for path in requirement_files), (*from_project, *tools)]
-    return [(*from_files, *from_project, *tools)]
+    paths = main_files + (_find_requirement_file(files, "tests?|testing") or _find_requirement_file(files, "dev"))
+    if not paths and not as_table(pyproject, "project") and has_python_tests(files):
+        paths = _list_requirements_of_subfolder(files)
+    group = _choose_test_list(as_table(pyproject, "dependency-groups"))
+    return replace(
+        stated, requirement_files=tuple(paths), extras=(extra,) if extra else (), groups=(group,) if group else ()
+    )
 
 
 def _needs_other_packages(files: ProjectFiles, *, installs_project: bool) -> bool:
@@ -121,13 +145,7 @@ def _list_requirements_of_subfolder(files: ProjectFiles) -> list[str]:
     return [path for path in paths if path in files.texts][:1]
 
 
-def _list_requirement_files(files: ProjectFiles) -> list[str]:
-    """Return the project's main file of requirements, and the one for its tests or else for its development."""
-
-    def find_file(words: str) -> str | None:
-        pattern = rf"requirements[/_.-]({words})\.txt|({words})[/_-]requirements\.txt"
-        paths = read_requirements(files)
-        return next((path for path in paths if re.fullmatch(pattern, path)), None)
-
-    main = "requirements.txt" if "requirements.txt" in files.texts else find_file("base|main")
-    return [*filter(None, (main, find_file("tests?|testing") or find_file("dev")))]
+def _find_requirement_file(files: ProjectFiles, words: str) -> list[str]:
+    """Return the first file of requirements that has one of ``words`` in its name, if there is one."""
+    pattern = rf"requirements[/_.-]({words})\.txt|({words})[/_-]requirements\.txt"
+    return [path for path in sorted(files.texts) if is_project_manifest(path) and re.fullmatch(pattern, path)][:1]

@@ -48,6 +48,7 @@ from bot.toolchains.python.requirements import (
     get_program_name,
     is_project_manifest,
 )
+from bot.toolchains.python.stated_tests import find_stated_tests
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.toolchain import (
     Library,
@@ -73,7 +74,7 @@ class Pip(Toolchain):
     suite = PYTHON_SUITE
     manifests = (*("*requirements*.txt", "*requirements*.in", "*constraints*.txt", "setup.py"), *PYTEST_SETTINGS_FILES)
     default_source = INDEX_SOURCE
-    installed_folders = (".venv", "site-packages")
+    installed_folders = (".venv", ".tox", ".nox", "site-packages")
     # Windows has a `python` that only advertises its store, and Debian's lacks ensurepip at first.
     probes = dict.fromkeys(_PYTHON_PROGRAMS, ("-I", "-m", "ensurepip", "--version"))
 
@@ -94,7 +95,8 @@ class Pip(Toolchain):
             install = (*python, "-m", "pip", "install")
         else:
             return None
-        installations = list_installations(files, uses_uv=uses_uv)
+        stated = find_stated_tests(files)
+        installations = list_installations(files, stated, uses_uv=uses_uv)
         if installations is None:
             return None
         setup = [create, *((*install, *arguments) for arguments in installations)]
@@ -103,7 +105,7 @@ class Pip(Toolchain):
         members = {*list_subprojects(files)} - {*list_separate_projects(files)} if has_python_tests(files) else ()
         return Proposal(
             setup=tuple(setup),
-            checks=list_python_checks(files, python, is_installed=is_installable(files)),
+            checks=list_python_checks(files, stated, python, is_installed=is_installable(files)),
             members=tuple(sorted(members)),
             tools=find_tool_sources(files, install, installations),
             task_prefix=python[:-1],

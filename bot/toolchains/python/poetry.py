@@ -11,6 +11,7 @@ from bot.toolchains.python.checks import (
     list_poetry_groups,
     list_python_checks,
     list_test_packages,
+    select_missing_requirements,
 )
 from bot.toolchains.python.installable import is_installable
 from bot.toolchains.python.pins import find_requirement_pins
@@ -21,6 +22,7 @@ from bot.toolchains.python.requirements import (
     normalize_folder,
     normalize_name,
 )
+from bot.toolchains.python.stated_tests import StatedTests, find_stated_tests
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.toolchain import BasicToolchain, Library, Pin, ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
@@ -43,16 +45,24 @@ class Poetry(BasicToolchain):
             return None
         pyproject = _parse_pyproject(files)
         is_installed = is_installable(files)
-        install = ("poetry", "install", *_list_optional_parts(pyproject), *(() if is_installed else ("--no-root",)))
+        stated = find_stated_tests(files)
+        install = (
+            "poetry",
+            "install",
+            *_list_optional_parts(pyproject, stated),
+            *(() if is_installed else ("--no-root",)),
+        )
         lock = parse_toml(files.texts.get(_LOCK_FILE, ""))
         is_outdated = lock and as_table(lock, "metadata").get("content-hash") != _hash_dependencies(pyproject)
         declared = list_declared_packages(files)
         setup = [("poetry", "lock"), install] if is_outdated else [install]
-        if undeclared := [name for name in list_test_packages(files) if name not in declared]:
+        undeclared = [name for name in list_test_packages(files, stated) if name not in declared]
+        undeclared += select_missing_requirements(stated, declared)
+        if undeclared:
             setup.append((*_PYTHON, "-m", "pip", "install", *undeclared))
         return Proposal(
             setup=tuple(setup),
-            checks=list_python_checks(files, _PYTHON, is_installed=is_installed),
+            checks=list_python_checks(files, stated, _PYTHON, is_installed=is_installed),
             tools=dict.fromkeys(declared, ToolSource()),
             task_prefix=("poetry", "run"),
             # Otherwise each checkout would leave an environment in the user's cache.
@@ -84,7 +94,7 @@ def _parse_pyproject(files: ProjectFiles) -> Table:
     return parse_toml(files.texts.get("pyproject.toml", ""))
 
 
-def _list_optional_parts(pyproject: Table) -> list[str]:
+def _list_optional_parts(pyproject: Table, stated: StatedTests) -> list[str]:
     """Return the options that install the optional groups and extras for tests and linters."""
     groups = as_table(pyproject, "tool", "poetry", "group")
     extras = {
@@ -94,7 +104,11 @@ def _list_optional_parts(pyproject: Table) -> list[str]:
     names = ("dev", "test", "tests", "testing", "lint", "typing")
     return [
         *(f"--with={name}" for name in names if as_table(groups, name).get("optional")),
-        *(f"--extras={name}" for name in names if name in map(normalize_name, extras)),
+        *(
+            f"--extras={name}"
+            for name in dict.fromkeys((*names, *stated.extras))
+            if name in map(normalize_name, extras)
+        ),
     ]
 
 

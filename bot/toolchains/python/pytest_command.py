@@ -64,8 +64,10 @@ def list_separate_projects(files: ProjectFiles, members: Collection[str] = ()) -
     ]
 
 
-def build_pytest_arguments(files: ProjectFiles, *, is_installed: bool, members: Collection[str] = ()) -> Command:
-    """Return the arguments with which Python runs the tests of a project that the set-up installs, or does not."""
+def build_pytest_arguments(
+    files: ProjectFiles, stated: Command, *, is_installed: bool, members: Collection[str] = ()
+) -> Command:
+    """Return the arguments with which Python runs the tests, with those that the project has ``stated`` last."""
     # Unlike the program `pytest`, this also finds the modules in the root.
     arguments: Command = ("-m", "pytest", "-q")
     has_source_folder = "src/__init__.py" not in files.paths and any(
@@ -73,9 +75,12 @@ def build_pytest_arguments(files: ProjectFiles, *, is_installed: bool, members: 
     )
     if has_source_folder and not is_installed and not _has_setting(files, "pythonpath"):
         arguments += ("-o", "pythonpath=src")
-    if _list_test_paths(files):
-        return arguments
-    return (*arguments, *(f"--ignore={folder}" for folder in list_separate_projects(files, members)))
+    named = [posixpath.normpath(word) for word in stated if word]
+    if _list_test_paths(files) or any(is_inside(path, word) for word in named for path in files.paths):
+        return (*arguments, *stated)
+    submodules = (path for path in sorted(files.submodules) if re.fullmatch(r"[\w ./@+-]+", path))
+    others = (*list_separate_projects(files, members), *submodules)
+    return (*arguments, *(f"--ignore={folder}" for folder in others), *stated)
 
 
 def _list_modules(files: ProjectFiles) -> list[str]:

@@ -3,12 +3,15 @@
 import posixpath
 import re
 import tomllib
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from bot.toolchains.python.environments import UNKNOWN, Environment
+from bot.toolchains.python.nox import NOX_FILE, read_nox_sessions
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
 from bot.toolchains.python.reach import list_pytest_reach
 from bot.toolchains.python.suite_output import READERS
-from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program, split_calls
+from bot.toolchains.python.tox import TOX_FILES, read_tox_environments
+from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 from bot.toolchains.suites.conventions import SuiteConventions
 from bot.toolchains.suites.settings import Keys, format_ini, graft_settings, parse_ini
@@ -22,7 +25,7 @@ _PYTEST_SECTION = re.compile(r"^\[(?:tool[.:])?pytest\b|^pytest\.", re.MULTILINE
 _DEPENDENCY_KEYS = ("deps", "extras", "dependency_groups", "requires")
 _PYTEST_OPTIONS = ("--cov", "--ignore", "--deselect", "--rootdir", "-c", "-k", "-m", "-o", "-p")
 _FILE_PATTERNS = re.compile(r"\bpython_files *= *(\[[^\]]*|.*(?:\n[ \t]+.+)*)")
-_TOX_COMMANDS = re.compile(r"^commands\w* *=(.*(?:\n+[ \t]+.+)*)", re.MULTILINE)
+_RUFF_FIXES = re.compile(r"^fix(?:-only)? *= *true", re.MULTILINE)
 _TEST_CONTENT = re.compile(
     r"^[ \t]*(?:(?:async )?def test|class Test|assert\b)|\b(?:unittest|pytest|TestCase)\b", re.MULTILINE
 )
@@ -114,12 +117,36 @@ def _use_named_test(path: str) -> UsedFiles:
 
 
 def _follow_tox(call: Call, files: CommitFiles) -> Iterator[Step]:
-    for name in call.list_values(("-c", "--conf")) or ("tox.ini", "tox.toml", "setup.cfg", "pyproject.toml"):
-        yield UsedFiles(call.locate(name), FileRole.CONFIGURATION)
-        for commands in _TOX_COMMANDS.findall(files.read_text(call.locate(name))):
-            script = re.sub(r"\{env_?python\}", "python", commands)
-            script = re.sub(r"\{(?:toxinidir|tox_root)\}", ".", script)
-            yield from split_calls(re.sub(r"[\[,]", " ", script).replace("]", ";"), call.folder)
+    paths = call.list_values(("-c", "--conf")) or TOX_FILES
+    yield from (UsedFiles(call.locate(path), FileRole.CONFIGURATION) for path in paths)
+    environments = read_tox_environments(lambda path: files.read_text(call.locate(path)), paths)
+    names = [name for value in call.list_values(("-e",)) for name in value.split(",")]
+    yield from _list_environment_calls(call, environments, names)
+
+
+def _follow_nox(call: Call, files: CommitFiles) -> Iterator[Step]:
+    path = call.locate("".join(call.list_values(("-f", "--noxfile"))[-1:]) or NOX_FILE)
+    yield UsedFiles(path, FileRole.CONFIGURATION)
+    names = call.list_operands(("-f", "--noxfile"))
+    yield from _list_environment_calls(call, read_nox_sessions(files.read_text(path)), names)
+
+
+def _list_environment_calls(
+    call: Call, environments: Mapping[str, Environment], names: Sequence[str]
+) -> Iterator[Call]:
+    """Yield the calls of the environments ``names``, or those of all unless each name is known."""
+    for name in names if names and environments.keys() >= {*names} else environments:
+        folder = environments[name].folder
+        for words in environments[name].commands:
+            yield Call(words, call.folder if UNKNOWN in folder else call.locate(folder))
+
+
+def _follow_ruff(call: Call, files: CommitFiles) -> Iterator[Step]:
+    """Yield the call that rewrites files, if the settings make that of a plain ``ruff check``."""
+    if "check" in call.words and not {"--no-fix", "--diff", "--fix"} & {*call.words}:
+        texts = [files.read_text(call.locate(name)) for name in ("pyproject.toml", "ruff.toml", ".ruff.toml")]
+        if any(map(_RUFF_FIXES.search, texts)):
+            yield Call((*call.words, "--fix"), call.folder, is_guess=True)
 
 
 def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
@@ -167,9 +194,11 @@ PYTHON_SUITE = SuiteConventions(
     programs={
         **dict.fromkeys(("python", "py", "pypy"), _follow_python),
         "coverage": _follow_coverage,
-        "pytest": _follow_pytest,
+        **dict.fromkeys(("pytest", "py.test"), _follow_pytest),
         "unittest": _follow_unittest,
         "tox": _follow_tox,
+        "nox": _follow_nox,
+        "ruff": _follow_ruff,
     },
     package_manifests=("pyproject.toml", "setup.py", "requirements.txt"),
     tools=(
@@ -179,6 +208,7 @@ PYTHON_SUITE = SuiteConventions(
         "pytest",
         "unittest",
         "tox",
+        "nox",
         "uv",
         "poetry",
         "pip",

@@ -1,14 +1,14 @@
 """The row for Python projects that have a ``uv.lock``."""
 
 import posixpath
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal, ToolSource
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.checks import list_python_checks, list_test_packages
+from bot.toolchains.python.checks import list_python_checks, list_test_packages, select_missing_requirements
 from bot.toolchains.python.exports import INDEX_SOURCE, changes_only_required_packages, list_required_packages
 from bot.toolchains.python.link import PythonEnvironment, plan_python_link
 from bot.toolchains.python.moves import GIT_VARIABLES
@@ -24,8 +24,10 @@ from bot.toolchains.python.requirements import (
     get_program_name,
     list_requirements,
     normalize_name,
+    parse_requirement,
     parse_version,
 )
+from bot.toolchains.python.stated_tests import StatedTests, find_stated_tests
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_packages, read_locked_packages
 from bot.toolchains.python.uv_moves import plan_uv_moves, select_workspace_manifests
@@ -65,25 +67,36 @@ class Uv(Toolchain):
         settings = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "uv")
         default_groups = settings.get("default-groups", ["dev"])
         pytest_options = _find_install_options(default_groups, project, "pytest")
+        stated = find_stated_tests(files)
         is_current = project is None or _is_lock_current(files, project)
+        options = {package.name: _find_install_options(default_groups, project, package.name) for package in packages}
+        tools = {name: ToolSource(found) for name, found in options.items() if found is not None}
+        # A package that the tests name comes in its locked version, if the project has one.
+        listed = [item.name for item in map(parse_requirement, stated.packages) if item and item.name in tools]
+        of_listed = (option for name in listed for option in tools[name].options)
         sync = (
             *("uv", "sync"),
             *(["--locked"] if is_current else []),
             *(["--all-packages"] if has_members else []),
-            *(pytest_options or ()),
+            *dict.fromkeys((*(pytest_options or ()), *of_listed, *_list_stated_options(project, stated))),
         )
         installed = {package.name for package in packages} - ({"pytest"} if pytest_options is None else set())
         # The runner undoes what the set-up writes. What these commands write when an agent runs them is published.
         run = ("uv", "run") if is_current else ("uv", "run", "--frozen")
-        test_run = run + _join_options(("--with", name) for name in list_test_packages(files) if name not in installed)
+        missing = [name for name in list_test_packages(files, stated) if name not in installed]
+        missing += select_missing_requirements(stated, tools)
+        test_run = (
+            *run,
+            *(word for name in missing for word in ("--with", name)),
+            *(word for path in stated.requirement_files for word in ("--with-requirements", path)),
+        )
         checks = list_python_checks(
             files,
+            stated,
             (*test_run, "python"),
             is_installed=project is not None and project.source_kind == "editable",
             members=members,
         )
-        options = {package.name: _find_install_options(default_groups, project, package.name) for package in packages}
-        tools = {name: ToolSource(found) for name, found in options.items() if found is not None}
         return Proposal(setup=(sync,), checks=checks, members=members, task_prefix=run, tools=tools)
 
     def is_install_command(self, command: Command) -> bool:
@@ -188,8 +201,14 @@ def _split_range(text: str) -> frozenset[str]:
     return frozenset(text.replace(" ", "").split(","))
 
 
-def _join_options(options: Iterable[Command]) -> Command:
-    return tuple(word for option in dict.fromkeys(options) for word in option)
+def _list_stated_options(project: LockedPackage | None, stated: StatedTests) -> list[str]:
+    """Return the options that install those groups and extras of the tests that the lock file has."""
+    entry = project.entry if project else {}
+    groups = map(normalize_name, stated.groups)
+    return [
+        *(f"--group={name}" for name in groups if name in as_table(entry, "dev-dependencies")),
+        *(f"--extra={name}" for name in stated.extras if name in as_table(entry, "optional-dependencies")),
+    ]
 
 
 def _find_install_options(default_groups: object, project: LockedPackage | None, tool: str) -> Command | None:

@@ -13,6 +13,12 @@ _JUSTFILE_NAMES = ("justfile", "Justfile", "JUSTFILE", ".justfile")
 _TASKFILE_NAMES = ("Taskfile.yml", "taskfile.yml", "Taskfile.yaml", "taskfile.yaml")
 PRE_COMMIT_FILE = ".pre-commit-config.yaml"
 TASK_FILE_NAMES = (*MAKEFILE_NAMES, *_JUSTFILE_NAMES, *_TASKFILE_NAMES, PRE_COMMIT_FILE)
+_ENTRIES_BY_HOOK = {
+    **dict.fromkeys(("ruff", "ruff-check"), "ruff check"),
+    **{name: name for name in ("mypy", "pyright", "flake8", "pylint", "codespell", "yamllint", "actionlint")},
+    **{name: name for name in ("eslint", "stylelint", "markdownlint", "markdownlint-cli2", "shellcheck")},
+}
+"""The hooks of other repositories that rewrite no file unless their arguments say so. ecos cannot read any other."""
 _FILE_OPTIONS = ("-f", "--file", "--makefile", "--justfile")
 _FOLDER_OPTIONS = ("-C", "--directory", "--working-directory")
 _INCLUDE = re.compile(r"^(?:[-s]?include|import\??) +(.+)", re.MULTILINE)
@@ -38,7 +44,7 @@ def list_tasks(texts: Mapping[str, str]) -> dict[str, list[str]]:
         "make": [name for names in targets for name in names],
         "just": [name for name, *arguments in recipes if all("=" in word or word[0] == "*" for word in arguments)],
         "task": [name for name, task in tasks.items() if not {"internal", "requires"} & as_table(task).keys()],
-        "pre-commit": [get_text(hook, "id") for hook in _list_local_hooks(read_first((PRE_COMMIT_FILE,)))],
+        "pre-commit": [get_text(hook, "id") for hook in _list_hooks(read_first((PRE_COMMIT_FILE,)))],
     }
 
 
@@ -71,15 +77,22 @@ def _get_step_text(step: object, key: str) -> str:
 def follow_pre_commit(call: Call, files: CommitFiles) -> Iterator[Step]:
     path = call.locate(PRE_COMMIT_FILE)
     yield UsedFiles(path, FileRole.COMMAND)
-    for hook in _list_local_hooks(files.read_text(path)):
+    for hook in _list_hooks(files.read_text(path)):
         if get_text(hook, "id") in call.words or call.list_operands() == ["run"]:
-            yield from split_calls(" ".join(map(str, (hook.get("entry"), *as_list(hook.get("args"))))), call.folder)
+            entry = get_text(hook, "entry") or _ENTRIES_BY_HOOK.get(get_text(hook, "id"), "")
+            # Like uvx, pre-commit installs such a hook apart from the project's packages.
+            start = "uvx" if "entry" not in hook or "additional_dependencies" in hook else ""
+            yield from split_calls(" ".join(map(str, (start, entry, *as_list(hook.get("args"))))), call.folder)
 
 
-def _list_local_hooks(text: str) -> list[Table]:
-    """Return the hooks of pre-commit that the repository defines itself, and that run before a commit."""
-    local = [entry for entry in map(as_table, as_list(parse_yaml(text).get("repos"))) if entry.get("repo") == "local"]
-    hooks = [as_table(hook) for entry in local for hook in as_list(entry.get("hooks"))]
+def _list_hooks(text: str) -> list[Table]:
+    """Return the hooks of pre-commit that run before a commit, and whose command ecos knows."""
+    hooks = [
+        hook
+        for source in map(as_table, as_list(parse_yaml(text).get("repos")))
+        for hook in map(as_table, as_list(source.get("hooks")))
+        if source.get("repo") == "local" or get_text(hook, "id") in _ENTRIES_BY_HOOK
+    ]
     return [hook for hook in hooks if {"commit", "pre-commit"} & {*map(str, as_list(hook.get("stages", ["commit"])))}]
 
 

@@ -7,7 +7,7 @@ from bot.toolchains.proposals.projects import list_needed_paths
 from bot.toolchains.proposals.selection import CommandList, select_commands
 from bot.toolchains.toolchain import ProjectFiles
 
-ALL_PROGRAMS = "git npm pnpm yarn bun uv poetry cargo go make just task pre-commit pwsh"
+ALL_PROGRAMS = "git npm pnpm yarn bun uv uvx poetry cargo go make just task pre-commit pwsh"
 NOTHING_ACCEPTED = CommandList()
 
 

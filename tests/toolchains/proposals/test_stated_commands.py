@@ -1,0 +1,187 @@
+"""What tox, nox, Hatch and pre-commit state decides how tests and linters are run."""
+
+import pytest
+
+from bot.runner.profiles.proposed_tests import describe_unrun_tests
+from bot.toolchains.project_command import place_in_root
+from bot.toolchains.proposals.selection import CommandList
+from tests.toolchains.proposals.harness import list_setup, list_tests, propose, select, write_package
+
+TEST = "def test_nothing():\n    pass\n"
+PROJECT = '[project]\nname = "shop"\nversion = "1"\n[dependency-groups]\nqa = ["pytest"]\n'
+SHOP = {"pyproject.toml": PROJECT, "src/shop.py": "", "tests/test_shop.py": TEST, "needs.txt": ""}
+PYTHON = "uv run --no-project python -m "
+FACTORS = """\
+[tox]
+envlist = py{39,311}-{old,new}, lint
+[base]
+deps = six >= 1  # for the till
+[testenv]
+deps =
+    {[base]deps}
+    -r{toxinidir}/needs.txt
+    py39: backport
+    !py39: pytest<9
+commands = coverage run -m pytest --basetemp {envtmpdir} --cov shop \\
+    --doctest-modules {posargs:src tests}
+"""
+TOML = """\
+[env_run_base]
+dependency_groups = ["qa"]
+commands = [["pytest", "--junitxml", "a.xml", {replace = "posargs", default = ["tests"], extend = true}]]
+"""
+NOX = """\
+import nox
+PLACES = ["src", "tests"]
+@nox.session(python=["3.12"])
+def tests(session):
+    session.install("-e", ".[fast]", *nox.project.dependency_groups(PROJECT, "qa"))
+    session.run("pytest", *(session.posargs or PLACES))
+"""
+HATCH = '[envs.default]\ndependencies = ["pytest", "six"]\nscripts.test = "pytest {args:tests}"'
+
+
+def write_hooks(*hooks, source="https://example.org/hooks"):
+    return {".pre-commit-config.yaml": f"repos: [{{repo: '{source}', rev: v1, hooks: [{', '.join(hooks)}]}}]"}
+
+
+def write_session(name, call):
+    return {"noxfile.py": f"import nox\n@nox.session\ndef {name}(session):\n    session.run({call})\n"}
+
+
+@pytest.mark.parametrize(
+    ("texts", "installed", "started"),
+    [
+        ({"tox.ini": FACTORS}, "-r needs.txt -e . six>=1 pytest<9 pytest-cov", "pytest -q --doctest-modules src tests"),
+        (
+            {"tox.ini": "[testenv:py{310-312}]\nextras = a,b\ncommands = py.test tests"},
+            "-e .[a,b] pytest",
+            "pytest -q tests",
+        ),
+        (
+            {"tox.ini": "[testenv]\nchangedir = tests\ncommands = pytest []"},
+            "-e . --group qa pytest",
+            "pytest -q tests",
+        ),
+        ({"tox.ini": "[testenv]\ncommands = {envpython} -m unittest"}, "-e . --group qa", "unittest discover"),
+        ({"tox.ini": "[testenv:py312-bench]\ncommands = pytest bench"}, "-e . --group qa pytest", "pytest -q"),
+        ({"tox.toml": TOML}, "-e . --group qa pytest", "pytest -q tests"),
+        (
+            {"pyproject.toml": PROJECT + TOML.replace("[env", "[tool.tox.env")},
+            "-e . --group qa pytest",
+            "pytest -q tests",
+        ),
+        ({"noxfile.py": NOX}, "-e .[fast] --group qa pytest", "pytest -q src tests"),
+        ({"hatch.toml": HATCH}, "-e . pytest six", "pytest -q tests"),
+    ],
+)
+def test_tests_run_in_the_venv_with_the_stated_packages_and_arguments(texts, installed, started):
+    commands = propose(SHOP | texts)
+
+    assert " ".join(commands.setup[-1].words) == f"uv pip install {installed}"
+    assert [" ".join(command.words) for command in commands.test] == [PYTHON + started]
+
+
+def test_tests_get_the_stated_variables_apart_from_those_of_the_tool():
+    tox = "[testenv]\ncommands = pytest\nsetenv =\n TZ = {env:TZ:UTC}\n A = {envtmpdir}\n PIP_USER = 1\n GH_TOKEN = a"
+
+    (test,) = propose(SHOP | {"tox.ini": tox}).test
+
+    assert test.variables == (("TZ", "UTC"), ("CI", "true"))
+
+
+def test_locked_project_installs_the_stated_group_and_adds_only_packages_that_it_does_not_lock():
+    lock = '[[package]]\nname = "shop"\nsource.editable = "."\ndev-dependencies = {qa = [{name = "pytest"}], db = []}\n'
+    lock += '[[package]]\nname = "pytest"\nsource.registry = "a"'
+    tox = "[testenv]\ndependency_groups = db\ndeps =\n pytest\n six\ncommands = pytest"
+    texts = SHOP | {"uv.lock": lock, "tox.ini": tox, "pyproject.toml": f"{PROJECT}db = []"}
+
+    assert list_setup(texts) == ["uv sync --group=qa --group=db"]
+    assert list_tests(texts) == ["uv run --frozen --with six python -m pytest -q"]
+
+
+def test_tests_of_a_submodule_are_ignored():
+    assert list_tests(SHOP, submodules=["lib"]) == [f"{PYTHON}pytest -q --ignore=lib"]
+
+
+@pytest.mark.parametrize(
+    ("texts", "expected"),
+    [
+        ({"tox.ini": "[testenv:typing]\ncommands = mypy\n[testenv:fix]\ncommands = black ."}, "tox -e typing"),
+        ({"tox.toml": 'env.lint.commands = [["ruff", "check"]]'}, "tox -e lint"),
+        ({"tox.ini": "[testenv]\ncommands =\n lint: flake8\n fix: black .\n[tox]\nenvlist = lint,fix"}, "tox -e lint"),
+        ({"tox.ini": "[testenv:lint]\ncommands = black ."}, ""),
+        ({"tox.ini": "[testenv:lint]\ncommands = pre-commit run --hook-stage manual -a"}, ""),
+        ({"tox.ini": "[testenv:lint]\ncommands = flake8\ncommands_post = git push"}, ""),
+        (write_session("lint", "'black', '--check', '.'"), "nox -s lint"),
+        (write_session("lint", "'prek', 'run', '--all-files'"), ""),
+        (write_session("lint", "find_program()"), ""),
+        (
+            write_hooks("{id: ruff}", "{id: ruff-format}", "{id: black}", "{id: lint-a}"),
+            "pre-commit run --all-files ruff",
+        ),
+        (write_hooks("{id: ruff, args: [--fix]}", "{id: mypy, stages: [manual]}"), ""),
+        (write_hooks("{id: ruff}") | {"ruff.toml": "fix = true"}, ""),
+        (write_hooks("{id: mypy, entry: mypy, language: system}", source="local"), ""),
+    ],
+)
+def test_linter_is_started_by_its_own_runner_unless_it_may_rewrite_files(texts, expected):
+    assert "; ".join(list_tests(texts, programs="tox nox pre-commit")) == expected
+
+
+@pytest.mark.parametrize(
+    ("texts", "programs", "expected"),
+    [
+        ({}, "uv uvx", "uvx tox -e typing"),
+        ({}, "uv uvx tox", "tox -e typing"),
+        ({"requirements-dev.txt": "tox==4.1"}, "uv uvx tox", "uv run --no-project tox -e typing"),
+        ({"tox.toml": 'runner = "uv-venv-lock-runner"'}, "uv uvx tox", "uvx --with tox-uv tox -e typing"),
+    ],
+)
+def test_runner_comes_from_the_project_or_the_path_or_uvx(texts, programs, expected):
+    assert list_tests(texts | {"tox.ini": "[testenv:typing]\ncommands = mypy"}, programs=programs) == [expected]
+
+
+def test_runner_that_cannot_be_had_is_named():
+    assert select(write_hooks("{id: mypy}"), programs="python").missing_programs == ("pre-commit",)
+
+
+def test_task_that_runs_the_tests_through_tox_does_not_replace_those_in_the_venv():
+    tox = "[testenv]\ncommands = pytest\n[testenv:docs]\ncommands = sphinx-build docs out"
+
+    assert list_tests(SHOP | {"tox.ini": tox, "Makefile": "test:\n\ttox\n"}) == [f"{PYTHON}pytest -q"]
+
+
+@pytest.mark.parametrize("text", ["[", "[testenv]\ncommands = {[testenv]commands} {[testenv]commands} '", "env = 1"])
+def test_malformed_settings_leave_the_plain_call_of_pytest(text):
+    texts = SHOP | dict.fromkeys(("tox.ini", "tox.toml", "noxfile.py", "hatch.toml"), text)
+
+    assert list_tests(texts) == [f"{PYTHON}pytest -q"]
+
+
+@pytest.mark.parametrize(
+    ("texts", "expected"),
+    [
+        ({"tools/test_a.py": TEST}, ()),
+        ({"tools/test_a.py": TEST, "pytest.ini": "[pytest]\ntestpaths = tests"}, ("tools/test_a.py",)),
+        ({"tools/test_a.py": TEST, "tox.ini": "[testenv]\ncommands = pytest tests"}, ("tools/test_a.py",)),
+        ({"A.Tests.ps1": "", "a.bats": "", "node_modules/a/a.test.js": ""}, ("A.Tests.ps1", "a.bats")),
+        ({"package.json": write_package({"build": "rollup"}), "a.test.js": ""}, ("a.test.js",)),
+        ({"package.json": write_package({"test": "ava"}), "a.test.js": ""}, ()),
+        ({"package.json": write_package({"test": "jest a"}), "a/a.test.js": "", "b.test.js": ""}, ("b.test.js",)),
+    ],
+)
+def test_files_of_tests_that_no_command_runs_are_named(texts, expected):
+    assert select(SHOP | texts, programs="uv npm").unrun_tests == expected
+
+
+def test_files_that_an_accepted_command_runs_are_not_named():
+    accepted = CommandList(test=place_in_root(("bats", "checks")))
+
+    assert select({"checks/a.bats": "", "b.bats": ""}, accepted=accepted).unrun_tests == ("b.bats",)
+
+
+def test_several_files_in_one_folder_are_named_by_that_folder():
+    sentence = describe_unrun_tests("a/shop", ["a.bats", "old/test_a.py", "old/test_b.py"])
+
+    assert sentence.startswith("a/shop has files of tests that no command runs: a.bats, 2 in old/.")
