@@ -46,6 +46,7 @@ from benchmarks import (
 )
 from benchmarks.harness import machine
 from benchmarks.harness.size import FULL, TINY, Size
+from benchmarks.history import command as history
 from bot.features.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
@@ -99,6 +100,8 @@ def main() -> int:
         return earlier_tests.main(sys.argv[2:])
     if sys.argv[1:2] == ["real-repositories"]:
         return real_repositories.main(sys.argv[2:])
+    if sys.argv[1:2] == ["history"]:
+        return history.main(sys.argv[2:])
     said = _arguments()
     size = TINY if said.tiny else SIZES.get(said.name, FULL)
     if said.repetitions:
@@ -124,7 +127,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "name",
         choices=BENCHMARKS,
-        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., real-repositories CLONE..., short-plans",
+        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., real-repositories CLONE..., short-plans, history",
     )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")

@@ -254,3 +254,38 @@ def test_real_repositories_counts_as_guarded_only_if_the_break_is_stopped(
     arguments = ("real-repositories", clone, "--patches", patches)
     trial = json.loads(subprocess.check_output([sys.executable, "-m", "benchmarks", *arguments], cwd=ROOT))
     assert (trial["test"], trial["is_guarded"]) == (["make test"], is_guarded)
+
+
+@pytest.mark.long
+def test_history_passes_a_sound_commit_stops_a_break_and_keeps_its_rows(tmp_path: Path) -> None:
+    clone = tmp_path / "history/acme/shop"
+    run_git(tmp_path, "init", "--quiet", str(clone))
+    (clone / "Makefile").write_text("test:\n\tpython3 -B -c 'import tax; assert tax.compute_rate() == 2'\n")
+    (clone / "tax.py").write_text("def compute_rate():\n    return 2\n")
+    for text in ("Tax", "The rate of the tax"):
+        (clone / "README.md").write_text(f"# {text}\n")
+        run_git(clone, "add", "--all")
+        run_git(clone, "commit", "--quiet", "--message=Describe the tax")
+    listed = {
+        "commits": [{"commit": run_git(clone, "rev-parse", "HEAD"), "label": "sound"}],
+        "breaks": {"code": [{"change": "break-function", "path": "tax.py", "function": "compute_rate"}]},
+    }
+    (tmp_path / "list.yml").write_text(json.dumps({"acme/shop": listed}))
+    arguments = ("history", "--list", tmp_path / "list.yml", "--rows", tmp_path / "rows.jsonl")
+
+    def run_history(*more: str) -> dict[str, Any]:
+        command = [sys.executable, "-m", "benchmarks", *map(str, arguments), *more]
+        environment = os.environ | {"ECOS_CONFORMANCE_DATA": str(tmp_path)}
+        report: dict[str, Any] = json.loads(subprocess.check_output(command, cwd=ROOT, env=environment))
+        return report
+
+    report = run_history()
+    assert report["outcomes"] == {"sound": {"nothing-found": 1}, "doubtful": {}, "breaks": {"stopped": 1}}
+    assert (report["sound_with_nothing_found"], report["misses"]) == (1, {})
+
+    clone.rename(tmp_path / "gone")
+    assert run_history("--case", "shop", "breaks")["outcomes"] == {
+        "sound": {},
+        "doubtful": {},
+        "breaks": {"stopped": 1},
+    }
