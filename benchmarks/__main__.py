@@ -15,6 +15,7 @@ from typing import Any
 from benchmarks import (
     against,
     agents,
+    changed_files,
     checks,
     commit_test,
     comparison,
@@ -73,6 +74,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "scan": scan.run,
     "run": run.run,
     "push-check": push_check.run,
+    "changed-files": changed_files.run,
     "commit-test": commit_test.run,
     "comparison": comparison.run,
 }
@@ -81,6 +83,7 @@ SIZES = {
     "everywhere": replace(FULL, repetitions=1),
     "run": replace(FULL, repetitions=1),
     "review-page": replace(FULL, repetitions=1),
+    "changed-files": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),

@@ -67,6 +67,7 @@ ROWS = {
     "teams": {"cold", "warm", "greedy", "capacity 3", "capacity 1000", "team", "heuristic"},
     "run": {"time", "writes", "together", "separate"},
     "push-check": {"2 of 10 files", "2 of 100 files", "10 of 100 files"},
+    "changed-files": {"2 edited", "2 with deletions", "10 edited", "10 with deletions", "100 with deletions"},
     "review-page": {"plan", "ten times the lines"},
     "commit-test": {"runner"},
     "comparison": {"read and compare"},

@@ -1,26 +1,20 @@
-"""Calls functions in a process of their own, so that one that hangs, crashes or grows does no harm to this one.
-
-Run as a program, this module is that process.
-"""
+"""Calls functions in a process of their own, so that one that hangs, crashes or grows does no harm to this one."""
 
 import asyncio
 import pickle
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 from subprocess import DEVNULL
 from typing import ParamSpec, TypeVar, cast
 
+from bot.system import limited_program
 from bot.system.child_process import ChildProcess
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
 
-MAX_MEMORY_BYTES = 250_000_000
-"""The memory that the process may take. Only Linux enforces it."""
 _START_SECONDS = 120
-_LENGTH_BYTES = 8
-_READY = b"ecos is ready\n"
+_COMMAND = (sys.executable, "-P", "-m", limited_program.__name__)
 
 
 class LimitExceeded(Exception):
@@ -42,7 +36,7 @@ class LimitedProcess:
         try:
             async with asyncio.timeout(self._seconds_per_call):
                 child.write(pickle.dumps((function, arguments, keywords)))
-                length = int.from_bytes(await child.stdout.readexactly(_LENGTH_BYTES))
+                length = int.from_bytes(await child.stdout.readexactly(limited_program.LENGTH_BYTES))
                 answer = await child.stdout.readexactly(length)
         except (TimeoutError, asyncio.IncompleteReadError):
             await self.aclose()
@@ -55,31 +49,10 @@ class LimitedProcess:
             await child.stop()
 
     async def _start(self) -> ChildProcess:
-        self._child = await ChildProcess((sys.executable, "-P", "-m", __name__), errors=DEVNULL).start()
+        self._child = await ChildProcess(_COMMAND, errors=DEVNULL).start()
         try:
             async with asyncio.timeout(_START_SECONDS):
-                await self._child.stdout.readuntil(_READY)
+                await self._child.stdout.readuntil(limited_program.READY)
         except (TimeoutError, asyncio.IncompleteReadError):
-            raise OSError(f"{sys.executable} could not start {__name__}: install ecos again") from None
+            raise OSError(f"{sys.executable} could not start {limited_program.__name__}: install ecos again") from None
         return self._child
-
-
-def _serve_calls() -> None:
-    if sys.platform == "linux":
-        import resource  # noqa: PLC0415
-
-        with suppress(ValueError):  # The limit is lower already.
-            resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
-        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    output = sys.stdout.buffer
-    output.write(_READY)
-    while True:
-        output.flush()
-        function, arguments, keywords = pickle.load(sys.stdin.buffer)  # noqa: S301 from the parent
-        answer = pickle.dumps(function(*arguments, **keywords))
-        output.write(len(answer).to_bytes(_LENGTH_BYTES) + answer)
-
-
-if __name__ == "__main__":
-    with suppress(EOFError):
-        _serve_calls()

@@ -5,9 +5,9 @@ The rules are in ``bot/toolchains/file_checks/``.
 
 import asyncio
 import posixpath
-from collections import Counter
 from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
 from contextlib import aclosing
+from itertools import islice
 from typing import NamedTuple
 
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
@@ -17,7 +17,6 @@ from bot.system.limited_process import LimitedProcess, LimitExceeded
 from bot.toolchains.file_checks.contents import check_content
 from bot.toolchains.file_checks.dead_links import FileTree, LinkCheck
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix, is_document
-from bot.toolchains.file_checks.garbling import GarbledWord
 from bot.toolchains.file_checks.link_targets import strip_delimiters
 from bot.toolchains.file_checks.real_links import locate_real_links
 from bot.toolchains.file_checks.text_file import BeyondLimits, decode_file, is_markdown
@@ -71,7 +70,7 @@ async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
     return FileCheck(
         checked_count=len(inspection.checked - inspection.unchecked),
         broken=tuple(faults[:MAX_PROOF_ROWS]),
-        broken_count=len(faults),
+        broken_count=len(faults) + inspection.unlisted_count,
         unchecked=tuple(sorted(inspection.unchecked)[:MAX_PROOF_ROWS]),
         unchecked_count=len(inspection.unchecked),
         changes_only_documents=await asyncio.to_thread(all, map(_changes_document, changes.values())),
@@ -87,8 +86,10 @@ class _Inspection:
         self._clock = asyncio.get_running_loop().time
         self._deadline = self._clock() + MAX_SECONDS
         self._faults: list[BrokenFile] = []
-        self._removed_words: Counter[str] = Counter()
-        self.garbled: dict[str, list[GarbledWord]] = {}
+        self._removed_words: set[str] = set()
+        self.garbled: dict[str, dict[str, int]] = {}
+        self.unlisted_count = 0
+        """The number of dead links that are only counted, since their file has so many."""
         self.checked: set[str] = set()
         self.unchecked: set[str] = set()
 
@@ -119,15 +120,16 @@ class _Inspection:
                 except LimitExceeded:
                     self._leave_unchecked(file)
                     continue
-                for target, line in lines.items():
+                self.unlisted_count += max(len(lines) - MAX_PROOF_ROWS, 0)
+                for target, line in islice(lines.items(), MAX_PROOF_ROWS):
                     self._faults.append(BrokenFile(file.path, FileFault.DEAD_LINK, line, strip_delimiters(target)))
 
     def list_faults(self) -> list[BrokenFile]:
         """List all faults, with the first garbled word of each file that has not merely come from another one."""
         faults = list(self._faults)
-        for path, words in self.garbled.items():
-            if first := next((found for found in words if found.word not in self._removed_words), None):
-                faults.append(BrokenFile(path, FileFault.GARBLED, first.line, first.word))
+        for path, lines in self.garbled.items():
+            if word := next((word for word in lines if word not in self._removed_words), None):
+                faults.append(BrokenFile(path, FileFault.GARBLED, lines[word], word))
         # Many dead links must not push a file that does not parse out of the list.
         return sorted(faults, key=lambda fault: (fault.fault is FileFault.DEAD_LINK, fault.path, fault.line))
 

@@ -1,6 +1,5 @@
 """Holds the content of a changed file against its earlier content."""
 
-from collections import Counter
 from typing import NamedTuple
 
 from bot.record.proof import BrokenFile, FileFault
@@ -27,9 +26,9 @@ def check_content(old_path: str, old_content: bytes, path: str, content: bytes) 
     if was_utf8 and (fault := _find_encoding_fault(path, content, new)):
         faults.append(fault)
     if new is None:
-        return ContentCheck(bool(faults), faults, Garbling([], Counter()))
+        return ContentCheck(bool(faults), faults, Garbling({}, set()))
     if old is None:  # It may have been broken in any way.
-        return ContentCheck(True, faults, Garbling([], Counter()))
+        return ContentCheck(True, faults, Garbling({}, set()))
     garbling = compare_garbling(old.text, "" if new.encoding == LEGACY_ENCODING else new.text)
     try:
         if syntax_fault := find_new_syntax_fault(old, new):

@@ -13,8 +13,8 @@ _OTHER_BINARY = re.compile(
     |flac|[ot]tf|woff2?|eot|db|sqlite3?|parquet|feather|np[yz]|pkl|pickle|h5|onnx|pth?|safetensors|gguf""",
     re.VERBOSE,
 )
-_PROSE = re.compile(r"rst|adoc|asciidoc|org|bib|rtf|svg|drawio|excalidraw|mmd|mermaid|puml")
-_DATA = re.compile(r"txt|text|csv|tsv|json[cl]?|ndjson|geojson|ya?ml|toml|xml|cff")
+_NEVER_SETTINGS = re.compile(r"rst|csv|tsv|adoc|asciidoc|org|bib|rtf|svg|drawio|excalidraw|mmd|mermaid|puml")
+_DATA = re.compile(r"txt|text|json[cl]?|ndjson|geojson|ya?ml|toml|xml|cff")
 _PROSE_NAME = re.compile(
     r"""(?:(?:un)?licen[cs]e|copying|copyright)(?:-[\w.-]*\d|-\w+|\.lesser)? | notice | readme | authors | contributors
     | maintainers | change(?:s|log) | history | news | todo | codeowners
@@ -28,7 +28,7 @@ _SETTINGS_FOLDER = re.compile(
     re.VERBOSE,
 )
 _SETTINGS_NAME = re.compile(
-    r"""\..* | .*(?:config|settings).*\.(?!txt|[ct]sv)\w+ | .*(?:requirements|constraints).*\.txt
+    r"""\..* | .*(?:config|settings).*\.(?!txt)\w+ | .*(?:requirements|constraints).*\.txt
     | (?:.*[._-])?(?: lock | shrinkwrap | compose | manifest | pipelines? | ci | conf | playbook | workspace | toolchain
         | taskfile | environment | values | application | deployment | versions )(?:[._-].*)?\.(?:json|ya?ml|toml|xml)
     | (?: cmakelists | cmakecache | conanfile | runtime | apt | packages | reqs | meson_options )\.txt
@@ -56,7 +56,7 @@ def is_document(path: str) -> bool:
     lower_path = path.lower()
     name = lower_path.rpartition("/")[2]
     suffix = get_suffix(path)
-    if is_markdown(path) or _PROSE.fullmatch(suffix) or _PICTURE_OR_PAPER.fullmatch(suffix):
+    if is_markdown(path) or _NEVER_SETTINGS.fullmatch(suffix) or _PICTURE_OR_PAPER.fullmatch(suffix):
         return True
     if _PROSE_NAME.fullmatch(name) or _GITHUB_FORM.fullmatch(lower_path):
         return True

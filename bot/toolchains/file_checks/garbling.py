@@ -3,10 +3,11 @@
 import re
 from collections import Counter
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, partial
+from itertools import islice
 from typing import NamedTuple
 
-MAX_GARBLED_WORDS = 100_000
+_MAX_WORDS = 2_000
 _MAX_WORD_CHARS = 200
 _CODE_PAGES = ("cp1252", "cp850", "cp437")
 _WORD = re.compile(rf"(?<![A-Za-z])[A-Za-z]{{0,40}}[^\x00-\x7f][^\x00-@\[-`{{-\x7f]{{0,{_MAX_WORD_CHARS}}}")
@@ -21,92 +22,96 @@ _END_OF_WORD = re.compile(
 )
 """A letter and what may follow a word, such as a no-break space or a quotation mark."""
 _DRAWING = re.compile("[\u2500-\u259f]+|[\u2500\u253c].")
-_QUOTES = "`'\""
+_QUOTES = ("`", "'", '"')
 _MAYBE_LOST = re.compile(r"[^\x00->@-\x7f]+")
 """Question marks and characters beyond ASCII."""
-
-
-class GarbledWord(NamedTuple):
-    """A garbled word at its place in a file."""
-
-    line: int
-    word: str
 
 
 class Garbling(NamedTuple):
     """The garbled words that a file has gained and lost."""
 
-    added: list[GarbledWord]
-    removed: Counter[str]
+    added: dict[str, int]
+    """The first line of each word, in the order of the lines."""
+    removed: set[str]
     """Another file may have got them."""
 
 
 def compare_garbling(old: str, new: str) -> Garbling:
     """Return how the garbled words of the text ``new`` differ from those of ``old``."""
+    if not (("?" in new and not old.isascii()) or _may_be_garbled(new) or _may_be_garbled(old)):
+        return Garbling({}, set())
     old_lines = Counter(old.split("\n"))
     new_lines = new.split("\n")
-    gone_lines = old_lines - Counter(new_lines)
-    gone_text = "\n".join(gone_lines.elements())
-    gone_words = set(_WORD.findall(gone_text))
-    removed = Counter(word for word, _ in _iter_garbled_words(gone_text, set()))
-    lossy_lines = {_MAYBE_LOST.sub("?", line): line for line in gone_lines if not line.isascii()} if "?" in new else {}
-    added: list[GarbledWord] = []
+    gone_lines = [line for line in (old_lines - Counter(new_lines)).elements() if not line.isascii()]
+    gone_words = {word for line in gone_lines for word in _WORD.findall(line)}
+    gone_lines_by_shape = {_MAYBE_LOST.sub("?", line): line for line in gone_lines}
+    removed = Counter(word for line in gone_lines for word, _ in _iter_garbled_words(line, set()))
+    added: dict[str, int] = {}
     for number, line in enumerate(new_lines, 1):
         if old_lines[line] > 0:
             old_lines[line] -= 1
-        elif not line.isascii():
-            for word, is_certain in _iter_garbled_words(line, gone_words):
-                if removed[word] > 0:
-                    removed[word] -= 1
-                elif is_certain:
-                    added.append(GarbledWord(number, word))
-        elif "?" in line and (word := _find_lost_word(lossy_lines.get(_MAYBE_LOST.sub("?", line), ""), line)):
-            added.append(GarbledWord(number, word))
-    return Garbling(added[:MAX_GARBLED_WORDS], +removed)
+            continue
+        for word, is_mistake in _iter_garbled_words(line, gone_words):
+            if removed[word] > 0:
+                removed[word] -= 1
+            elif is_mistake:
+                added.setdefault(word, number)
+        if "?" in line and (word := _find_lost_word(gone_lines_by_shape.get(_MAYBE_LOST.sub("?", line), ""), line)):
+            added.setdefault(word, number)
+    return Garbling(dict(islice(added.items(), _MAX_WORDS)), set(islice(+removed, _MAX_WORDS)))
 
 
-def _iter_garbled_words(text: str, earlier_words: set[str]) -> Iterator[tuple[str, bool]]:
-    """Yield each garbled word of ``text``, and whether it is a mistake rather than a quoted example of garbling."""
-    for match in _WORD.finditer(text):
+def _may_be_garbled(text: str) -> bool:
+    if text.isascii():
+        return False
+    return "\ufffd" in text or any(_compile_start_pattern(code_page).search(text) for code_page in _CODE_PAGES)
+
+
+def _iter_garbled_words(line: str, earlier_words: set[str]) -> Iterator[tuple[str, bool]]:
+    """Yield each garbled word of ``line``, and whether it is a mistake rather than an example of garbling."""
+    if not _may_be_garbled(line):
+        return
+    words = set(_WORD.findall(line))
+    for match in _WORD.finditer(line):
         word = match[0]
         is_quoted = (
-            text[match.start() - 1 : match.start()] in _QUOTES and text[match.end() : match.end() + 1] in _QUOTES
+            line[match.start() - 1 : match.start()] in _QUOTES and line[match.end() : match.end() + 1] in _QUOTES
         )
-        is_quoted = is_quoted and match.start() > 0 and match.end() < len(text)
         is_example = is_quoted and not any(map(str.isascii, word))
         if "\ufffd" in word:
             yield word, not is_example
             continue
         for code_page in _CODE_PAGES:
-            if runs := list(_compile_run_pattern(code_page).finditer(word)):
-                repaired = _compile_run_pattern(code_page).sub(lambda run, page=code_page: _repair(run[0], page), word)
-                was_correct = repaired != word and repaired in earlier_words and word not in earlier_words
-                if was_correct or any(_is_garbled(run, code_page) for run in runs):
-                    yield word, was_correct or not is_example
-                    break
+            pattern = _compile_run_pattern(code_page)
+            repaired = pattern.sub(partial(_repair, code_page=code_page), word)
+            was_correct = repaired != word and repaired in earlier_words and word not in earlier_words
+            if was_correct or any(_is_garbled(run, code_page) for run in pattern.finditer(word)):
+                yield word, was_correct or not (is_example or (is_quoted and repaired in words))
+                break
 
 
 def _is_garbled(run: re.Match[str], code_page: str) -> bool:
     """Return whether ``run``, whose bytes in ``code_page`` have the form of UTF-8, cannot be correct text."""
-    repaired = _repair(run[0], code_page)
+    repaired = _repair(run, code_page)
     if repaired == run[0] or not _USUAL_TEXT.search(repaired):
         return False
     before = run.string[: run.start()][-1:]
     after = run.string[run.end() :][:1]
     if _DRAWING.fullmatch(run[0]):
-        return before.isalpha() and after.islower() and run[0][0] == "\u251c"
+        return before.isalpha() and after.islower() and run[0][0] == "├"
     if _END_OF_WORD.fullmatch(run[0]):
-        # Correct text has no capital after a small letter, and no word that is one of these two capitals.
-        return run[0][0].isupper() and (before.islower() or (not before and run[0][0] in "\xc2\xc3"))
+        # Correct text has no capital inside of a word in small letters, and neither of these two is a word.
+        is_inside_word = before.islower() or (after.islower() and run[0][-1] in "\xad«»®²³¹™")
+        return run[0][0].isupper() and (is_inside_word or (not before and run[0][0] in "ÂÃ"))
     return True
 
 
-def _repair(run: str, code_page: str) -> str:
+def _repair(run: re.Match[str], code_page: str) -> str:
     """Return the text that has become ``run`` by being read in ``code_page``, or ``run`` if there is none."""
     try:
-        return bytes(map(_map_characters_to_bytes(code_page).__getitem__, run)).decode()
+        return bytes(map(_map_characters_to_bytes(code_page).__getitem__, run[0])).decode()
     except UnicodeDecodeError:
-        return run
+        return run[0]
 
 
 @cache
@@ -120,18 +125,26 @@ def _map_characters_to_bytes(code_page: str) -> dict[str, int]:
 @cache
 def _compile_run_pattern(code_page: str) -> re.Pattern[str]:
     """Compile the pattern of what characters beyond ASCII become if their UTF-8 is read in ``code_page``."""
-    table = _map_characters_to_bytes(code_page)
-    tail, two, three, four = (
-        "[{}]".format("".join(character for character, byte in table.items() if first <= byte <= last))
-        for first, last in ((0x80, 0xBF), (0xC2, 0xDF), (0xE0, 0xEF), (0xF0, 0xF4))
-    )
+    ranges = ((0x80, 0xBF), (0xC2, 0xDF), (0xE0, 0xEF), (0xF0, 0xF4))
+    tail, two, three, four = (_format_set(code_page, first, last) for first, last in ranges)
     return re.compile(f"(?:{two}{tail}|{three}{tail}{{2}}|{four}{tail}{{3}})+")
+
+
+@cache
+def _compile_start_pattern(code_page: str) -> re.Pattern[str]:
+    """Compile the pattern of how such a run starts, which is far quicker to search for."""
+    return re.compile(_format_set(code_page, 0xC2, 0xF4) + _format_set(code_page, 0x80, 0xBF))
+
+
+def _format_set(code_page: str, first_byte: int, last_byte: int) -> str:
+    table = _map_characters_to_bytes(code_page)
+    return "[{}]".format("".join(character for character, byte in table.items() if first_byte <= byte <= last_byte))
 
 
 def _find_lost_word(old_line: str, new_line: str) -> str:
     """Return the first word in which question marks stand for letters of the otherwise equal ``old_line``, or ""."""
     for old_word, new_word in zip(old_line.split(" "), new_line.split(" "), strict=False):
-        lost_count = sum(not character.isascii() and character.isalpha() for character in old_word)
-        if 0 < lost_count <= new_word.count("?") - old_word.count("?"):
+        letter_count = sum(not character.isascii() and character.isalpha() for character in old_word)
+        if new_word.isascii() and 0 < letter_count <= new_word.count("?") - old_word.count("?"):
             return new_word[:_MAX_WORD_CHARS]
     return ""

@@ -14,6 +14,7 @@ TARGET = re.compile(
     re.VERBOSE,
 )
 """Matches the target of an inline link, a definition or an attribute, with its brackets or quotes."""
+_MAX_ADDRESS_CHARS = 2_000
 _NOT_RELATIVE = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*:|//")
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
 _ENTITY = re.compile(r"&#?\w{1,32};")
@@ -27,7 +28,7 @@ def strip_delimiters(target: str) -> str:
 def parse_link_path(target: str) -> str:
     """Return the path that ``target`` names, or "" if it is an address or stays in its own file."""
     address = strip_delimiters(target)
-    if _NOT_RELATIVE.match(address):
+    if _NOT_RELATIVE.match(address) or len(address) > _MAX_ADDRESS_CHARS:
         return ""
     if "\\" in address or "&" in address:
         address = _ENTITY.sub(lambda entity: html.unescape(entity[0]), _ESCAPE.sub(r"\1", address))

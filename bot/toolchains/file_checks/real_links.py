@@ -30,7 +30,7 @@ def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
     line = text.count("\n", 0, position) + 1
     pieces = []
     for match in TARGET.finditer(text, position):
-        if match[1] in targets and not _is_footnote(match):
+        if match[1] in targets and not _is_footnote(match) and not _is_formula(match):
             line += text.count("\n", position, match.start(1))
             mark = f"{_MARK}{len(places)}"
             places[mark] = match[1], line
@@ -47,6 +47,12 @@ def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
 def _is_footnote(match: re.Match[str]) -> bool:
     label = match.string[max(match.start() - 100, 0) : match.start()].rpartition("[")[2]
     return match[0].startswith("]:") and label.startswith("^")
+
+
+def _is_formula(match: re.Match[str]) -> bool:
+    """Return whether ``match`` is a part of a formula such as ``$E[f](x)$``, which the parser does not know."""
+    start_of_line = match.string[max(match.start() - 200, 0) : match.start()].rpartition("\n")[2]
+    return "$" in start_of_line and {".", "/"}.isdisjoint(match[1])
 
 
 @cache
