@@ -99,7 +99,7 @@ class BaseComparison:
     failed_commands: tuple[str, ...] = ()
     """All commands that fail: those with old failures, the unchecked ones, and the idle ones."""
     idle_commands: tuple[str, ...] = ()
-    """The linters and proposed set-up commands that fail on the base too, while tests or a build were compared."""
+    """The linters and proposed set-up commands whose failure says nothing, while tests or a build were compared."""
     has_only_unproven_gaps: bool = False
     """Whether each unchecked command is a proposal that has never worked."""
 

@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
 
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.suite_command import run_test_command
@@ -11,7 +10,7 @@ from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.testing.results import CommandRun
 from bot.toolchains.later_steps import has_later_steps
-from bot.toolchains.lint_commands import is_lint_command
+from bot.toolchains.lint_commands import checks_imports_elsewhere, is_lint_command
 from bot.toolchains.numbered_tests import identify_numbered_tests
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import CommitFiles
@@ -41,19 +40,21 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     return run
 
 
-async def inspect_runs(git: Git, commit: str, runs: Sequence[CommandRun]) -> tuple[CommandRun, ...]:
+async def inspect_runs(job: LaunchJob, git: Git, commit: str, runs: Sequence[CommandRun]) -> tuple[CommandRun, ...]:
     """Return ``runs`` with what a comparison needs to know from the files of ``commit``. Raises Outage."""
     if all(run.has_passed for run in runs):
         return tuple(runs)
-    return await inspect_files(git, commit, lambda files: tuple(map(partial(_inspect_run, files=files), runs)))
+    return await inspect_files(git, commit, lambda files: tuple(_inspect_run(job, run, files) for run in runs))
 
 
-def _inspect_run(run: CommandRun, files: CommitFiles) -> CommandRun:
+def _inspect_run(job: LaunchJob, run: CommandRun, files: CommitFiles) -> CommandRun:
     if run.is_set_up:
         return run
+    is_lint = run.report.counts is None and is_lint_command(run.command, files)
     return replace(
         run,
-        is_lint=run.report.counts is None and is_lint_command(run.command, files),
+        is_lint=is_lint,
+        misses_stand_ins=is_lint and bool(job.link.commands) and checks_imports_elsewhere(run.command, files),
         hides_later_steps=run.names_its_failures and has_later_steps(run.command, run.report.suite_count, files),
         identities=identify_numbered_tests(run.report.failing, run.command.folder, files),
     )

@@ -72,7 +72,7 @@ class CommitTester:
         """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
         async with hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
             runs = [await run_command(job, command) for command in self._list_test_commands(target)]
-        return SuiteRun(await inspect_runs(self._get_clone(target).git, target.commit, runs))
+        return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
 
     async def recall(self, target: CheckoutTarget, surroundings: Surroundings | None) -> RememberedRun | None:
         """Return the remembered result of ``target``. Without ``surroundings``, it is the last with any siblings."""
@@ -129,7 +129,7 @@ class CommitTester:
             return SuiteRun(set_up_failure=error.failure)
         proven = (run.command for run in runs if run.is_unproven and run.checks_something)
         self.parts.profile.unproven.discard(target.base.repository, proven)
-        return SuiteRun(await inspect_runs(self._get_clone(target).git, target.commit, runs))
+        return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
         commands = self.parts.profile.test_commands_for(target.base.repository) if self.with_tests else ()

@@ -31,7 +31,7 @@ class Comparison:
     unchecked: tuple[CommandRun, ...] = ()
     """The commands that fail in both runs, and do not show that anything still passes."""
     idle: tuple[CommandRun, ...] = ()
-    """The linters and unproven set-up commands that fail in both runs, while tests or a build are compared."""
+    """The linters and unproven set-up commands whose failure says nothing, while tests or a build are compared."""
     is_possible: bool = True
     """False if nothing at all could be compared, and a command that has failed is no unproven proposal."""
 
@@ -54,6 +54,7 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
     mended: list[str] = []
     unchecked = []
     idle = []
+    idle_commands = after.list_idle_commands()
     for run in after.commands:
         earlier = earlier_runs.get(run.command)
         if earlier and not earlier.has_passed:
@@ -61,12 +62,15 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
             mended += _list_mended(earlier, run)
         if run.has_passed:
             continue
+        if run.misses_stand_ins and run in idle_commands:
+            idle.append(run)  # It counts once the pins have moved, which is tried before a merge.
+            continue
         if earlier is None or earlier.has_passed:
             new_failures.append(NewFailure(run, tuple(dict.fromkeys(run.report.failing))))
             continue
         if failure := _find_new_failure(earlier, run):
             new_failures.append(failure)
-        elif run in after.list_idle_commands() and earlier.is_lint == run.is_lint:
+        elif run in idle_commands and earlier.is_lint == run.is_lint:
             # The errors of a type checker that names them are old failures.
             idle += [] if run.names_its_failures else [run]
         elif not (earlier.names_its_failures and run.checks_something):

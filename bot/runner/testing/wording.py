@@ -88,9 +88,8 @@ def summarize_comparison(comparison: Comparison, run: SuiteRun) -> str:
     lines = [line for failure in comparison.new_failures for line in _name_new_failure(failure)]
     names_by_heading = {
         "These failures are on the base too:": comparison.old_failures,
-        "These commands fail on the base too, and have checked nothing:": [
-            row.label for row in (*comparison.unchecked, *comparison.idle)
-        ],
+        "These commands fail on the base too, and have checked nothing:": [row.label for row in comparison.unchecked],
+        "These commands run no tests, and their failure is not the work's:": [row.label for row in comparison.idle],
         "These failed in only one of two tries:": run.unsteady,
     }
     for heading, names in names_by_heading.items():

@@ -51,6 +51,13 @@ def test_new_failure_of_a_linter_or_proposal_stops_the_work(before, after):
     assert not compare_runs(earlier, build_run(test="+a", other=after)).is_acceptable
 
 
+@pytest.mark.parametrize(("tests", "is_excused"), [("+a", True), ("! unproven", False)])
+def test_type_checker_without_the_stand_ins_stops_no_work_whose_tests_are_compared(tests, is_excused):
+    comparison = compare_runs(build_run(test=tests, mypy="lint"), build_run(test=tests, mypy="-a.py lint unlinked"))
+
+    assert (comparison.is_acceptable, list_labels(comparison.idle)) == (is_excused, ["mypy"] * is_excused)
+
+
 def test_work_cannot_turn_failing_tests_into_a_linter():
     comparison = compare_runs(build_run(build="", check="!"), build_run(build="", check="! lint"))
 
