@@ -77,6 +77,8 @@ class EarlierTestsCheck:
     """Whether more of the earlier tests skip themselves on the new code."""
     changed_places: tuple[str, ...] = ()
     """Where the commit changes ``changed_files``, each as ``PATH:LINE`` or ``PATH``. An older runner names none."""
+    lost_tests: tuple[str, ...] = ()
+    """The earlier tests that pass, and that the commit removes although no other test takes their place."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,23 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
-from bot.toolchains.project_command import place_in_root
-from bot.toolchains.suites.change import Change, CommitFiles, FileRole
+from bot.toolchains.suites.change import FileRole
 from bot.toolchains.suites.settings import parse_ini
+from tests.toolchains.suite_harness import plan
 
 TEST = "def test_total():\n    assert total()\n"
-
-
-def plan(command: str, before: Mapping[str, str], edits: Mapping[str, str | None]) -> EarlierSuite:
-    """Plan the earlier tests for a commit with ``edits``, in which ``None`` deletes a file."""
-    after = {path: text for path, text in {**before, **edits}.items() if text is not None}
-    change = Change(CommitFiles(before), CommitFiles(after), list(edits), place_in_root(tuple(command.split())))
-    while unread := list_unread_files(change):
-        for path in unread:
-            change.before.contents[path] = before.get(path, "").encode()
-            change.after.contents[path] = after.get(path, "").encode()
-    return plan_earlier_suite(change)
 
 
 def find_role(command: str, files: Mapping[str, str], path: str) -> str:
@@ -87,6 +75,7 @@ def test_role_follows_from_the_usual_names(command: str, role: str, paths: str) 
         ("sh test.sh", {"test.sh": "python app.py | grep 3"}, "app.py", "UNTOLD"),
         ("python app.py", {"app.py": f"import unittest\n{TEST}"}, "app.py", "UNTOLD"),
         ("pytest --doctest-modules", {"a.py": ">>> 1"}, "a.py", "UNTOLD"),
+        ("pytest --doctest-modules", {"a.py": "'>>> 1'"}, "a.py", "SHARED"),
         ("pytest", {"a.py": ">>> 1"}, "a.py", "CODE"),
         ("cargo test", {"src/lib.rs": "#[cfg(test)]"}, "src/lib.rs", "UNTOLD"),
         ("mvn test", {}, "pom.xml", "UNTOLD"),
@@ -133,6 +122,37 @@ def test_doctests_count_only_in_the_settings_that_pytest_reads() -> None:
 
 def test_code_is_untold_in_a_project_without_known_tests() -> None:
     assert plan("zig build", {"a.zig": ""}, {"a.zig": "1"}).untold_files == ("a.zig",)
+
+
+@pytest.mark.parametrize(
+    ("command", "path", "is_presumed"),
+    [
+        ("node --check a.js", "a.js", True),
+        ("python validate.py", "lib.py", True),
+        ("mvn package", "pom.xml", True),
+        ("python validate.py", "validate.py", False),
+        ("zig build test", "a.zig", False),
+    ],
+)
+def test_doubt_without_known_tests_needs_a_run_with_tests_unless_the_check_itself_changes(
+    command: str, path: str, is_presumed: bool
+) -> None:
+    suite = plan(command, {"validate.py": "", path: ""}, {path: "1"})
+    assert (suite.untold_files, path in suite.presumed_files) == ((path,), is_presumed)
+
+
+@pytest.mark.parametrize(
+    ("path", "name"),
+    [
+        ("api/tests/test_a.py", "tests/test_a.py"),
+        ("api/tests/test_a.py", "tests.test_a"),
+        ("src/a.test.ts", "src/a.test.ts"),
+        ("api/a_test.go", "example.com/shop"),
+        ("api/cart/a_test.go", "example.com/shop/cart"),
+    ],
+)
+def test_file_of_tests_has_the_name_under_which_a_report_says_that_it_cannot_load(path: str, name: str) -> None:
+    assert name in plan("make", {"api/go.mod": "module example.com/shop", path: ""}, {path: "1"}).report_names[path]
 
 
 @pytest.mark.parametrize("command", ["npm test --workspaces", "pnpm -r test", "yarn --cwd a test"])

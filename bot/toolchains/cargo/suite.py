@@ -4,11 +4,12 @@ import re
 import tomllib
 from collections.abc import Collection
 
+from bot.toolchains.cargo.inline_tests import restore_rust_tests
 from bot.toolchains.cargo.reach import list_cargo_reach
 from bot.toolchains.cargo.suite_output import READERS
 from bot.toolchains.suites.calls import Call
-from bot.toolchains.suites.change import Change, FileRole
-from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.change import Change, CommitFiles
+from bot.toolchains.suites.conventions import InlineTests, SuiteConventions
 from bot.toolchains.suites.settings import Keys, graft_settings
 from bot.toolchains.toml_writing import format_toml
 
@@ -25,11 +26,18 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
     return None if grafted == document else format_toml(grafted)
 
 
-def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
-    is_source = role is FileRole.CODE and path.endswith(".rs")
-    if is_source and _INLINE_TEST.search(change.before.read_text(path) + change.after.read_text(path)):
-        return FileRole.UNTOLD
-    return role
+def _may_run_tests(_files: CommitFiles, _calls: Collection[Call]) -> bool:
+    return True  # An alias or a task runner may hide the call of `cargo test`.
+
+
+def _has_inline_tests(path: str, change: Change) -> bool:
+    commits = (change.before, change.after)
+    return path.endswith(".rs") and any(_INLINE_TEST.search(files.read_text(path)) for files in commits)
+
+
+def _restore_inline_tests(path: str, change: Change) -> str | None:
+    others = (change.after.read_text(other) for other in change.changed if other != path and other.endswith(".rs"))
+    return restore_rust_tests(change.before.read_text(path), change.after.read_text(path), others)
 
 
 RUST_SUITE = SuiteConventions(
@@ -41,5 +49,6 @@ RUST_SUITE = SuiteConventions(
     reach={"cargo": list_cargo_reach},
     test_call_patterns=("cargo test",),
     readers=READERS,
-    refine_role=_refine_role,
+    inline_tests=InlineTests(_may_run_tests, _has_inline_tests, _restore_inline_tests),
+    test_heading_pattern=r"#\[(?:\w+::)*test\b.*\]\s+(?:#\[.*\]\s+)*(?:pub )?(?:async )?fn (?P<name>\w+)",
 )

@@ -2,19 +2,21 @@
 
 import posixpath
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from bot.toolchains.earlier_suite.build_changes import is_build_extended
 from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout
+from bot.toolchains.earlier_suite.lost_tests import WrittenTest, find_lost_tests, list_kept_tests
 from bot.toolchains.earlier_suite.trace import trace_commands
-from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles
+from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles, name_program
 from bot.toolchains.suites.change import Change, FileRole
 from bot.toolchains.table import SUITES
 
 _SUITE_ROLES = (FileRole.TEST, FileRole.CONFIGURATION, FileRole.COMMAND)
 _TEST_LINE = re.compile(r"assert|expect\(|>>>|test\]|func Test|def test")
 _COVERAGE_WORD = re.compile(r"\b(?:cov|c8|nyc)|coverage|fail.under", re.IGNORECASE)
+_KNOWN_PROGRAMS = {"make", "just", "task", "echo", *(tool for suite in SUITES for tool in suite.tools)}
 _MIXED_FILES = {name: restore for suite in SUITES for name, restore in suite.mixed_files.items()}
 
 
@@ -31,7 +33,7 @@ class EarlierSuite:
     removed: tuple[str, ...]
     """The files to delete. Added tests are among them, since they may need new helpers, or be renamed ones."""
     edits: Mapping[str, bytes]
-    """The new version of each manifest, with the earlier test settings."""
+    """The new version of each manifest with the earlier test settings, and of shared files with the earlier tests."""
     changes_code: bool
     adds_test: bool
     """Whether a file that may hold tests has a new line."""
@@ -41,6 +43,14 @@ class EarlierSuite:
     """The changed settings and scripts that mention coverage anywhere. Only a run tells whether they demand less."""
     changes_started_file: bool
     """Whether a changed file runs as a program, which it may not do once an earlier step has failed."""
+    presumed_files: tuple[str, ...] = ()
+    """Those of ``untold_files`` that are in doubt only if a run shows that the project has tests."""
+    lost_tests: tuple[WrittenTest, ...] = ()
+    """The tests that the commit removes, and whose place no other takes."""
+    kept_tests: tuple[WrittenTest, ...] = ()
+    """The earlier tests that the changed files still have, under their name. Only a run shows that they are found."""
+    report_names: Mapping[str, Collection[str]] = field(default_factory=dict)
+    """For each new or edited file of tests, the names under which a run may report that it cannot load."""
 
     @property
     def untold_files(self) -> tuple[str, ...]:
@@ -72,28 +82,35 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
     roles = {path: finder.find_role(path) for path in change.changed}
     edits: dict[str, bytes] = {}
     for path in change.changed:
+        content = None
         if roles[path] is not FileRole.TEST and posixpath.basename(path) in _MIXED_FILES:
             roles[path], content = _restore_settings(path, change, steps)
-            if content is not None:
-                edits[path] = content
+        elif roles[path] in (FileRole.CODE, FileRole.NEITHER):
+            roles[path], content = finder.restore_inline_tests(path, roles[path])
+        if content is not None:
+            edits[path] = content
     adds_test = _adds_test(change, roles)
     changes_code = any(
-        role in (FileRole.CODE, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES) for path, role in roles.items()
+        role in (FileRole.CODE, FileRole.SHARED, FileRole.UNTOLD) and path.endswith(SOURCE_SUFFIXES)
+        for path, role in roles.items()
     )
+    test_files = {path: role for path, role in roles.items() if role in (FileRole.TEST, FileRole.SHARED)}
+    presumed_files: list[str] = []
     if not finder.knows_tests():
         roles |= {
             path: FileRole.UNTOLD
             for path, role in roles.items()
-            if role is FileRole.CODE and path in change.before.paths
+            if role is FileRole.CODE and path in change.before.paths and not finder.would_see_tests(path)
         }
-    suite_files = [path for path, role in roles.items() if role in _SUITE_ROLES]
+        if not _calls_unread_tests(steps):
+            started = {step.path.lower() for step in steps if isinstance(step, StartedFile)}
+            presumed_files = [path for path in roles if roles[path] is FileRole.UNTOLD and path.lower() not in started]
+    suite_files = [path for path, role in roles.items() if role in _SUITE_ROLES or path in edits]
     whole_files = [path for path in suite_files if path not in edits]
-    settings = [path for path in suite_files if roles[path] is not FileRole.TEST]
+    settings = [path for path in suite_files if path not in test_files]
     return EarlierSuite(
         roles=roles,
-        changed_files=tuple(
-            path for path in suite_files if path in change.before.paths or roles[path] is not FileRole.TEST
-        ),
+        changed_files=tuple(path for path in suite_files if path in change.before.paths or path not in test_files),
         restored=tuple(path for path in whole_files if path in change.before.paths),
         removed=tuple(path for path in whole_files if path not in change.before.paths),
         edits=edits,
@@ -103,6 +120,10 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         and all(is_build_extended(path, change, edits.get(path)) for path in settings),
         coverage_files=tuple(path for path in settings if _mentions_coverage(path, change)),
         changes_started_file=any(isinstance(step, StartedFile) and step.path in suite_files for step in steps),
+        presumed_files=tuple(presumed_files),
+        lost_tests=tuple(find_lost_tests(change, test_files, finder.list_unchanged_tests())),
+        kept_tests=tuple(list_kept_tests(change, test_files)),
+        report_names={path: _list_report_names(path, change) for path in test_files if path in change.after.paths},
     )
 
 
@@ -117,6 +138,11 @@ class _RoleFinder:
         # Windows and macOS ignore the case of names.
         self._roles_by_path = {use.pattern.lower(): use.role for use in reversed(uses)}
         self._patterns = [use for use in uses if "*" in use.pattern]
+        self._inline_tests = {
+            suite.source_suffixes: suite.inline_tests
+            for suite in SUITES
+            if suite.inline_tests and suite.inline_tests.are_run(change.before, self._calls)
+        }
 
     def find_role(self, path: str) -> FileRole:
         role = self._find_role_without_content(path)
@@ -124,6 +150,29 @@ class _RoleFinder:
             if suite.refine_role:
                 role = suite.refine_role(path, role, self._change, self._calls)
         return role
+
+    def restore_inline_tests(self, path: str, role: FileRole) -> tuple[FileRole, bytes | None]:
+        """Return the role of code or a document, and its content with the earlier tests if it has changed any."""
+        for inline_tests in self._inline_tests.values():
+            if inline_tests.are_in_file(path, self._change):
+                try:
+                    text = inline_tests.restore(path, self._change)
+                except (ValueError, RecursionError):
+                    return FileRole.UNTOLD, None
+                if path not in self._change.before.paths:
+                    # A new document may be a renamed one, whose tests would count twice. The build may need the file.
+                    text = None if path.endswith(SOURCE_SUFFIXES) else ""
+                return FileRole.SHARED, None if text is None else text.encode("utf-8", "surrogateescape")
+        return role, None
+
+    def would_see_tests(self, path: str) -> bool:
+        """Return whether it is known how tests look in the code of the language of ``path``."""
+        return any(map(path.endswith, self._inline_tests))
+
+    def list_unchanged_tests(self) -> Iterator[str]:
+        for path in {*self._change.before.paths}.difference(self._change.changed):
+            if path.endswith(SOURCE_SUFFIXES) and self._find_role_without_content(path) is FileRole.TEST:
+                yield path
 
     def knows_tests(self) -> bool:
         """Return whether any file of the project is known to be a test, or a script that stands for one."""
@@ -140,6 +189,20 @@ class _RoleFinder:
         if used_as is None or role is FileRole.CONFIGURATION:
             return role
         return role if role is FileRole.TEST and path in self._change.before.paths else used_as
+
+
+def _calls_unread_tests(steps: Sequence[Step]) -> bool:
+    """Return whether a call such as ``zig build test`` runs tests, of which its output may show nothing."""
+    calls = (step for step in steps if isinstance(step, Call) and "test" in step.words[1:])
+    return any(name_program(call.words[0]) not in _KNOWN_PROGRAMS for call in calls)
+
+
+def _list_report_names(path: str, change: Change) -> list[str]:
+    parts = path.split("/")
+    # A report may name a file from a folder further down, unless that is the path of another file.
+    endings = ("/".join(parts[start:]) for start in range(1, len(parts)))
+    names = [path, *(ending for ending in endings if ending not in change.after.paths)]
+    return names + [name for suite in SUITES for name in suite.name_test_file(path, change.after)]
 
 
 def _restore_settings(path: str, change: Change, steps: Sequence[Step]) -> tuple[FileRole, bytes | None]:

@@ -15,7 +15,7 @@ from bot.toolchains.node.reach import FOLDER_OPTIONS, is_for_workspace, list_col
 from bot.toolchains.node.suite_output import READERS
 from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles, name_program, split_calls
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
-from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.conventions import InlineTests, SuiteConventions
 from bot.toolchains.suites.settings import Keys, graft_settings
 from bot.toolchains.unchecked import Table, as_list, as_table
 
@@ -37,6 +37,8 @@ _SETUP_OPTIONS = (
 )
 _SETUP_SETTING = re.compile(r"""\b(?:setupFiles\w*|globalSetup|require)["']?: *(\[[^\]]*|.*)""")
 _COMPILED_FILES = re.compile(r'"(?:include|exclude|files)":\[[^\]]*')
+_INLINE_MARK = "import.meta.vitest"
+_INLINE_BLOCK = re.compile(r"^if \(import\.meta\.vitest\) \{\n(?:[ \t].*\n|\n)*+\}$", re.MULTILINE)
 _SETTINGS_FILE = re.compile(r"package\.json|(?:jest|vitest|vite)\.config\.\w+|\.mocharc\.\w+")
 
 
@@ -164,13 +166,32 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
         return role
     if role is FileRole.TEST and _is_product_module(path, change):
         role = FileRole.CODE
-    if role is FileRole.CODE and "vitest" in programs and "import.meta.vitest" in change.before.read_text(path):
-        return FileRole.UNTOLD
     is_added_test = role is FileRole.TEST and path not in change.before.paths
     # In Mocha, one new `it.only` turns off all other tests.
     if is_added_test and re.search(r"\.only\b|\bprocess\.exit|\.skip\(\)", change.after.read_text(path)):
         return FileRole.CONFIGURATION
     return role
+
+
+def _runs_vitest(_files: CommitFiles, calls: Collection[Call]) -> bool:
+    return any(name_program(call.words[0]) == "vitest" for call in calls if call.words)
+
+
+def _has_inline_tests(path: str, change: Change) -> bool:
+    commits = (change.before, change.after)
+    return path.endswith(_SUFFIXES) and any(_INLINE_MARK in files.read_text(path) for files in commits)
+
+
+def _restore_inline_tests(path: str, change: Change) -> str | None:
+    earlier, new = change.before.read_text(path), change.after.read_text(path)
+    old_blocks, new_blocks = _INLINE_BLOCK.findall(earlier), _INLINE_BLOCK.findall(new)
+    if _INLINE_MARK not in earlier:
+        return None
+    if not new or any(_INLINE_MARK in _INLINE_BLOCK.sub("", text) for text in (earlier, new)):
+        raise ValueError("The tests are in no block of their own.")
+    if old_blocks == new_blocks:
+        return None
+    return _INLINE_BLOCK.sub("", new).rstrip() + "\n\n" + "\n\n".join(old_blocks) + "\n"
 
 
 def _changes_compiled_files(path: str, change: Change) -> bool:
@@ -241,4 +262,10 @@ NODE_SUITE = SuiteConventions(
     ),
     readers=READERS,
     refine_role=_refine_role,
+    inline_tests=InlineTests(_runs_vitest, _has_inline_tests, _restore_inline_tests),
+    test_heading_pattern=(
+        r"(?:await )?(?:it|test|specify)(?:\.(?:only|serial|concurrent))*"
+        r"(?:\.(?:each|for)\((?s:.{0,5000}?)\))?"
+        r"""\(\s*(?P<quote>["'`])(?P<name>(?:\\.|[^\\]){1,500}?)(?P=quote)"""
+    ),
 )

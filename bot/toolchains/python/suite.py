@@ -5,6 +5,7 @@ import re
 import tomllib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from bot.toolchains.python.doctests import restore_docstrings, restore_document
 from bot.toolchains.python.environments import UNKNOWN, Environment
 from bot.toolchains.python.nox import NOX_FILE, read_nox_sessions
 from bot.toolchains.python.pytest_command import PYTEST_SETTINGS_FILES
@@ -13,7 +14,7 @@ from bot.toolchains.python.suite_output import READERS
 from bot.toolchains.python.tox import TOX_FILES, read_tox_environments
 from bot.toolchains.suites.calls import Call, StartedFile, Step, UsedFiles, name_program
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
-from bot.toolchains.suites.conventions import SuiteConventions
+from bot.toolchains.suites.conventions import InlineTests, SuiteConventions
 from bot.toolchains.suites.settings import Keys, format_ini, graft_settings, parse_ini
 from bot.toolchains.toml_writing import format_toml
 
@@ -149,7 +150,7 @@ def _follow_ruff(call: Call, files: CommitFiles) -> Iterator[Step]:
             yield Call((*call.words, "--fix"), call.folder, is_guess=True)
 
 
-def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Call]) -> FileRole:
+def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
     is_added = path not in change.before.paths
     if role is FileRole.TEST and path.endswith(".py"):
         text = (change.after if is_added else change.before).read_text(path)
@@ -158,9 +159,6 @@ def _refine_role(path: str, role: FileRole, change: Change, calls: Collection[Ca
             return FileRole.CONFIGURATION
         if _is_product_module(path, text, change):
             role = FileRole.CODE
-    may_have_examples = role in (FileRole.CODE, FileRole.NEITHER) and path.endswith((".py", ".md", ".rst", ".txt"))
-    if may_have_examples and _runs_doctests(change.before, calls) and ">>> " in change.before.read_text(path):
-        return FileRole.UNTOLD
     return role
 
 
@@ -181,6 +179,24 @@ def _runs_doctests(files: CommitFiles, calls: Collection[Call]) -> bool:
     # pytest reads only the first file that has a section for it.
     texts = filter(_PYTEST_SECTION.search, map(files.read_text, PYTEST_SETTINGS_FILES))
     return "--doctest" in next(texts, "")
+
+
+def _has_doctests(path: str, change: Change) -> bool:
+    commits = (change.before, change.after)
+    return path.endswith((".py", ".md", ".rst", ".txt")) and any(">>> " in files.read_text(path) for files in commits)
+
+
+def _restore_doctests(path: str, change: Change) -> str | None:
+    earlier = change.before.read_text(path)
+    restore = restore_docstrings if path.endswith(".py") else restore_document
+    return restore(earlier, change.after.read_text(path)) if ">>> " in earlier else None
+
+
+def _name_module(path: str, _files: CommitFiles) -> Iterator[str]:
+    """Yield the names that unittest may have for a module, which depend on the folder where it starts."""
+    parts = path.removesuffix(".py").split("/") if path.endswith(".py") else []
+    for start in range(len(parts)):
+        yield ".".join(parts[start:])
 
 
 PYTHON_SUITE = SuiteConventions(
@@ -222,4 +238,7 @@ PYTHON_SUITE = SuiteConventions(
     low_coverage_patterns=(r"Required test coverage of \S+ not reached", "Coverage failure: total of"),
     readers=READERS,
     refine_role=_refine_role,
+    inline_tests=InlineTests(_runs_doctests, _has_doctests, _restore_doctests),
+    test_heading_pattern=r"(?:@.*\n(?:(?P=margin)[ \t)\]].*\n|\n)*+(?P=margin)){0,20}+(?:async )?def (?P<name>test\w*)",
+    name_test_file=_name_module,
 )

@@ -18,6 +18,8 @@ class FileRole(Enum):
     """What the test command runs, such as a Makefile."""
     CODE = auto()
     NEITHER = auto()
+    SHARED = auto()
+    """Code or a document with tests in it, which can be told from the rest."""
     UNTOLD = auto()
     """It may hold both code and tests."""
 

@@ -116,6 +116,20 @@ Raises ValueError for a malformed text.
 """
 
 
+@dataclass(frozen=True, slots=True)
+class InlineTests:
+    """Tests that stand in the files of the code or of its documents."""
+
+    are_run: Callable[[CommitFiles, Collection[Call]], bool]
+    """Says whether the calls of the test commands run such tests."""
+    are_in_file: Callable[[str, Change], bool]
+    restore: Callable[[str, Change], str | None]
+    """Returns a file's new text with its earlier tests, or ``None`` if it has them already.
+
+    Raises ValueError if they cannot be put back.
+    """
+
+
 @dataclass(frozen=True, slots=True, eq=False)
 class SuiteConventions:
     """How a language keeps, configures, starts and reports its tests. Patterns match the end of a path."""
@@ -140,3 +154,8 @@ class SuiteConventions:
     """The reader for each test program, by the program's name."""
     refine_role: Callable[[str, FileRole, Change, Collection[Call]], FileRole] | None = None
     """Corrects the role that a path suggests, from the file's content and the calls of the test command."""
+    inline_tests: InlineTests | None = None
+    test_heading_pattern: str = ""
+    """A regular expression for the start of one test in a file. It has the group ``name``."""
+    name_test_file: Callable[[str, CommitFiles], Iterable[str]] = lambda _path, _files: ()
+    """Returns the names, other than its path, under which a run reports that a file of tests cannot load."""

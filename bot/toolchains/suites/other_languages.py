@@ -60,5 +60,6 @@ OTHER_SUITES = SuiteConventions(
         **dict.fromkeys(_BUILD_FILES, _follow_build),
         **dict.fromkeys(("ruby", "perl", "php", "lua"), _follow_interpreter),
     },
+    test_heading_pattern=r"""(?:[Ii]t|test)[ (](?P<quote>["'])(?P<name>.+?)(?P=quote)""",
     readers={"bats": TAP_READER, "invoke-pester": PESTER_READER},
 )

@@ -13,6 +13,7 @@ from bot.record.proof import SuiteCounts
 from bot.text.agent_reports import find_reason_for_changed_tests
 from tests.runner.earlier_tests.harness import (
     ISSUE,
+    PYTHON,
     UNITTEST,
     name_failures,
     publish,
@@ -74,6 +75,32 @@ async def test_tests_run_once_if_unchanged_or_if_the_profile_says_so(machine, tm
     check = await publish(machine, files, f"echo run >> {runs}; {UNITTEST}")
 
     assert (check.outcome, check.adds_no_test, runs.read_text()) == (outcome, True, "run\n")
+
+
+@long
+async def test_removed_test_is_named_although_a_new_one_makes_up_the_count(machine):
+    check = await publish(machine, write_code(price=1, tax=2, fee=3) | write_tests(price=1, fee=3))
+
+    assert (check.outcome, check.after, check.lost_tests) == ("pass", SuiteCounts(2), ("test_shop.py::test_tax",))
+
+
+@long
+async def test_changed_file_of_tests_that_loads_on_neither_side_is_not_checked(machine):
+    push_to_base(machine, {"test_more.py": "import missing\n"})
+
+    check = await publish(machine, {"test_more.py": "import missing, shop\n"})
+
+    assert (check.outcome, check.failed_tests) == ("failed-before", ("test_more",))
+
+
+@long
+async def test_changed_doctest_is_run_as_it_was(machine):
+    module = "def tax():\n    '''\n    >>> tax()\n    {0}\n    '''\n    return {0}\n"
+    push_to_base(machine, {"rates.py": module.format(2)})
+
+    check = await publish(machine, {"rates.py": module.format(3)}, f"{PYTHON} -m doctest rates.py")
+
+    assert (check.outcome, check.changed_files) == ("fail", ("rates.py",))
 
 
 @long

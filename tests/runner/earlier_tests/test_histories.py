@@ -80,7 +80,7 @@ async def test_repair_that_breaks_a_test_which_the_issue_had_loosened_is_flagged
 
     check = await repair(machine, write_code(price=1, tax=3))
 
-    assert (check.outcome, name_failures(check)) == ("fail", ["test_tax"])
+    assert (check.outcome, name_failures(check), check.changed_files) == ("fail", ["test_tax"], ())
 
 
 @long

@@ -10,12 +10,15 @@ from bot.runner.testing.earlier_tests.check import EarlierTestsChecker
 from bot.runner.testing.earlier_tests.work_check import _excuse_weakened_tests
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
+from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from bot.toolchains.earlier_suite.plan import FileRole
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 from tests.runner.testing.harness import CHANGED_TEST, build_command_run
 
 pytestmark = pytest.mark.anyio
 CHANGED_SETTINGS = {"coverage_files": ("setup.cfg",)}
+WITHOUT_KNOWN_TESTS = {"changed_files": (), "roles": {"a.js": FileRole.UNTOLD}, "presumed_files": ("a.js",)}
+REPORT_NAMES = {"report_names": {"test_a.py": ["test_a.py"]}}
 
 
 def read_run(words):
@@ -47,7 +50,8 @@ async def check_commit(monkeypatch, runs, suite=None, own_report=None, **setting
     monkeypatch.setattr(check_module, "build_earlier_commit", build_commit)
     own_run = read_run(runs["own"])
     checker = replace(EarlierTestsChecker(None, (), run_suite, try_again, run_suite, own_run), **settings)
-    return await checker.check("parent", "commit", own_report or own_run.report_without_failed)
+    check = await checker.check("parent", "commit", own_report or own_run.report_without_failed)
+    return await checker.doubt_unloaded_files(check, "parent", "commit")
 
 
 @pytest.mark.parametrize(
@@ -58,6 +62,12 @@ async def check_commit(monkeypatch, runs, suite=None, own_report=None, **setting
         ({"earlier": "+a +b"}, {}, {}, "pass"),
         ({"earlier": "+a +b"}, {"roles": {"lib.rs": FileRole.UNTOLD}}, {}, "cannot-tell"),
         ({"earlier": "+a -b"}, {"roles": {"lib.rs": FileRole.UNTOLD}}, {}, "fail"),
+        ({"own": ""}, WITHOUT_KNOWN_TESTS, {}, "not-needed"),
+        ({"own": "+a text"}, WITHOUT_KNOWN_TESTS, {}, "cannot-tell"),
+        # A changed file that cannot load has checked nothing.
+        ({"earlier": "+b -test_a.py", "own": "+b -test_a.py"}, REPORT_NAMES, {}, "failed-before"),
+        ({"earlier": "+b -test_c.py", "own": "+b -test_c.py"}, REPORT_NAMES, {}, "pass"),
+        ({"earlier": "+b -test_a.py::a", "own": "+b -test_a.py::a"}, REPORT_NAMES, {}, "pass"),
         ({"earlier": None}, {}, {}, "could-not-run"),
         ({"earlier": "+a ! slow"}, {}, {}, "could-not-run"),
         # A failure counts unless it is unsteady, or the commit's own tests or both the base and the parent have it.
@@ -106,6 +116,24 @@ async def test_check_has_the_counts_of_both_runs_and_says_whether_new_code_has_n
 async def test_check_says_that_the_command_has_ignored_a_failure_or_found_no_test(monkeypatch, report):
     check = await check_commit(monkeypatch, {"earlier": "+a"}, own_report=report)
     assert (check.ignored_failures, check.had_no_test) == (report.failing, report.had_no_test)
+
+
+@pytest.mark.parametrize(
+    ("kind", "earlier", "own", "is_lost"),
+    [
+        ("lost_tests", "+a +b[1]", "+a +c", True),
+        ("lost_tests", "+a +b text", "+a +c text", True),
+        ("lost_tests", "+a +bb", "+a +c", False),
+        ("lost_tests", "+a -b text", "+a +c text", False),
+        ("kept_tests", "+a +Old::b", "+a +c", True),
+        ("kept_tests", "+a +Old::b", "+a +New::b", False),
+        ("kept_tests", "+a +b text", "+a +c text", False),
+    ],
+)
+async def test_test_is_lost_if_it_passed_and_no_longer_runs(monkeypatch, kind, earlier, own, is_lost):
+    suite = {kind: (WrittenTest("test_a.py", "b", ""),)}
+    check = await check_commit(monkeypatch, {"earlier": earlier, "own": own}, suite)
+    assert check.lost_tests == ("test_a.py::b",) * is_lost
 
 
 def fail(tests, files):

@@ -166,6 +166,7 @@ async def test_added_or_renamed_test_is_not_flagged(machine, case):
 
     assert check.outcome == ("not-needed" if change == "add-file" else "pass")
     assert not check.had_no_test
+    assert not check.lost_tests
     assert not check.before or check.before.passed <= check.after.passed
 
 

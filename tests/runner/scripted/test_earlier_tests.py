@@ -1,10 +1,14 @@
 """Against which earlier tests an attempt's commit is held, and which warnings it ends."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.errors import Outage
+from bot.runner.testing.earlier_tests import check as check_module
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner_api.runs import JointBranchTarget
+from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio
@@ -76,6 +80,31 @@ async def test_repair_ends_a_warning_only_if_the_tests_from_before_it_pass(attem
     check = await check_work(attempt, runs, ["weak"], turn=1, weakening_commits=("weak",))
 
     assert (check.restored_commits, check.outcome) == (restored, outcome)
+
+
+@pytest.mark.parametrize(
+    ("on_weak", "gone_in", "restored", "lost"),
+    [
+        ("+a +b", ("weak",), ("weak",), ()),
+        ("+a +b", ("weak", "built work"), (), ()),
+        ("+a -b", ("weak", "built work"), ("weak",), ("test_a.py::b",)),
+    ],
+)
+async def test_repair_ends_a_warning_about_a_lost_test_only_by_bringing_it_back(
+    attempt, monkeypatch, *, on_weak, gone_in, restored, lost
+):
+    async def read_suite(git, before, commit, commands):
+        suite = await attempt.repository.read_earlier_suite(git, before, commit, commands)
+        is_gone = before == "strong" and commit in gone_in
+        return replace(suite, lost_tests=(WrittenTest("test_a.py", "b", ""),) * is_gone)
+
+    monkeypatch.setattr(check_module, "read_earlier_suite", read_suite)
+    attempt.repository.starts["weak"] = ["strong"]
+    runs = {"work": "+a +c", "strong on work": "+a +b", "strong on weak": on_weak}
+
+    check = await check_work(attempt, runs, ["weak"], turn=1, weakening_commits=("weak",))
+
+    assert (check.restored_commits, check.lost_tests) == (restored, lost)
 
 
 async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):

@@ -1,7 +1,8 @@
 """Runs the earlier tests on the code of a commit, and decides what their result says about that commit."""
 
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from pathlib import PurePosixPath
 
 from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
@@ -11,7 +12,7 @@ from bot.runner.testing.earlier_tests.tree import build_earlier_commit, read_ear
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.plan import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.suites.conventions import RunReport
+from bot.toolchains.suites.conventions import RunCounts, RunReport
 
 
 def get_counts(report: RunReport) -> SuiteCounts | None:
@@ -38,6 +39,14 @@ class EarlierTestsChecker:
     is_turned_off: bool = False
     confirms_failures: bool = True
     """Whether a failure is tried again, and on the base. That is needed only before a new warning."""
+    suites: dict[tuple[str, str], EarlierSuite] = field(default_factory=dict)
+    """What :meth:`read_suite` has read so far."""
+
+    async def read_suite(self, before: str, commit: str) -> EarlierSuite:
+        """Read what ``commit`` has changed about the tests of ``before``. Raises Outage."""
+        if (before, commit) not in self.suites:
+            self.suites[before, commit] = await read_earlier_suite(self.git, before, commit, self.commands)
+        return self.suites[before, commit]
 
     async def check(self, before: str, commit: str, own_report: RunReport) -> EarlierTestsCheck:
         """Run the tests of ``before`` on the code of ``commit``, if that has changed them.
@@ -51,7 +60,7 @@ class EarlierTestsChecker:
         self, before: str, commit: str, own_report: RunReport
     ) -> tuple[EarlierTestsCheck, SuiteRun]:
         """Return the result of :meth:`check`, and the first run of the earlier tests. That is empty if none ran."""
-        suite = await read_earlier_suite(self.git, before, commit, self.commands)
+        suite = await self.read_suite(before, commit)
         run = None
         if not suite.changed_files:
             check = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED)
@@ -66,9 +75,11 @@ class EarlierTestsChecker:
             if run and check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
                 check = await self._confirm_failure(run, before, earlier_commit)
         changed_files = suite.changed_files
-        if suite.untold_files and has_passed(check):
+        has_tests = _shows_tests(self.own_run)
+        untold_files = tuple(path for path in suite.untold_files if has_tests or path not in suite.presumed_files)
+        if untold_files and has_passed(check):
             check = replace(check, outcome=EarlierTestsOutcome.CANNOT_TELL)
-            changed_files = suite.untold_files
+            changed_files = untold_files
         check = replace(
             check,
             changed_files=tuple(changed_files),
@@ -76,16 +87,38 @@ class EarlierTestsChecker:
             ignored_failures=own_report.failing,
             had_no_test=own_report.had_no_test,
             adds_no_test=suite.changes_code and not suite.adds_test,
+            lost_tests=_list_lost_tests(suite, run, self.own_run) if run else (),
         )
         return check, run or SuiteRun()
 
     async def count_without_new_tests(self, before: str, commit: str, own_report: RunReport) -> SuiteCounts | None:
         """Return the counts of ``commit`` without the test files that it adds. Raises Outage and OSError."""
-        suite = await read_earlier_suite(self.git, before, commit, self.commands)
+        suite = await self.read_suite(before, commit)
         if not suite.removed:
             return get_counts(own_report)
         run = await self.run_suite(await build_earlier_commit(self.git, before, commit, suite))
         return get_counts(run.report_without_failed) if run and run.is_complete else None
+
+    async def doubt_unloaded_files(self, check: EarlierTestsCheck, before: str, commit: str) -> EarlierTestsCheck:
+        """Take the pass from ``check`` if ``commit`` changes a file of tests that still cannot load."""
+        if not has_passed(check):
+            return check
+        suite = await self.read_suite(before, commit)
+        unloaded = [
+            (path, run.name_test(name))
+            for run in self.own_run.failed_commands
+            for path, names in suite.report_names.items()
+            for name in names
+            if name in run.report.failing and PurePosixPath(path).is_relative_to(run.command.folder)
+        ]
+        if not unloaded:
+            return check
+        return replace(
+            check,
+            outcome=EarlierTestsOutcome.FAILED_BEFORE,
+            failed_tests=tuple(dict.fromkeys(name for _, name in unloaded)),
+            changed_files=tuple(dict.fromkeys(path for path, _ in unloaded)),
+        )
 
     async def _check_earlier_threshold(self, before: str, commit: str, suite: EarlierSuite) -> EarlierTestsCheck | None:
         """Run the new tests under the earlier settings of coverage. Return the result, unless they pass."""
@@ -158,6 +191,36 @@ def has_passed(check: EarlierTestsCheck) -> bool:
 def describe_failures(failures: Sequence[NewFailure]) -> EarlierTestsCheck:
     names = (failure.run.name_test(name) for failure in failures for name in failure.tests)
     return EarlierTestsCheck(EarlierTestsOutcome.FAIL, tuple(dict.fromkeys(names)))
+
+
+def _shows_tests(run: SuiteRun) -> bool:
+    """Return whether ``run`` has counted or named any test."""
+    reports = (command.report for command in run.commands)
+    return any(report.passed_count or report.counts not in (None, RunCounts()) for report in reports)
+
+
+def _list_lost_tests(suite: EarlierSuite, earlier_run: SuiteRun, own_run: SuiteRun) -> tuple[str, ...]:
+    """List the tests that pass in ``earlier_run``, as far as its reports tell, and that ``own_run`` lacks."""
+    if not any(command.checks_something for command in earlier_run.commands):
+        return ()
+    passed_before, passing = _collect_passes(earlier_run), _collect_passes(own_run)
+    if passed_before is None or passing is None:
+        lost = [test for test in suite.lost_tests if not test.is_among(earlier_run.report.failing)]
+    else:
+        gone = passed_before - passing
+        # A test is still written, but no longer found, once its class or its file has a name that does not count.
+        not_found = (test for test in suite.kept_tests if test.is_among(gone) and not test.is_among(passing))
+        lost = [*(test for test in suite.lost_tests if test.is_among(gone)), *not_found]
+    return tuple(dict.fromkeys(test.label for test in lost))
+
+
+def _collect_passes(run: SuiteRun) -> set[str] | None:
+    """Return the names of the tests that have passed, or ``None`` unless ``run`` names them all."""
+    reports = [command.report for command in run.commands if command.report.passed_count]
+    # Without counts, a name may be that of a whole package.
+    if reports and all(report.counts and len(report.passing) >= report.passed_count for report in reports):
+        return {name for report in reports for name in report.passing}
+    return None
 
 
 def _has_failed_test(failure: NewFailure) -> bool:

@@ -44,7 +44,8 @@ async def build_earlier_commit(git: Git, before: str, commit: str, suite: Earlie
     for path, content in suite.edits.items():
         text = content.decode(errors="surrogateescape")
         object_id = await git("hash-object", "-w", "--stdin", stdin=text)
-        entries[path] = TreeEntry("100644", object_id.strip())
+        is_executable = path in old_entries and old_entries[path].mode == "100755"
+        entries[path] = TreeEntry("100755" if is_executable else "100644", object_id.strip())
     return await replace_entries(git, commit, entries)
 
 

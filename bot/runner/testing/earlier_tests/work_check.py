@@ -68,6 +68,7 @@ class WorkChecker:
         checks = [await self._checker.check(start, self._commit, self._own_report) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
+        lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
         if (self._job.turn or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
         on_new_code = check.before
@@ -78,8 +79,10 @@ class WorkChecker:
             on_new_code = await self._checker.count_without_new_tests(start, self._commit, self._own_report)
             if on_new_code is None:
                 check = replace(check, outcome=EarlierTestsOutcome.COULD_NOT_RUN)
+        check = await self._checker.doubt_unloaded_files(check, start, self._commit)
         return replace(
             check,
+            lost_tests=lost_tests,
             before=on_old_code,
             skips_earlier_tests=_skips_more(on_new_code, on_old_code),
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
@@ -106,7 +109,10 @@ class WorkChecker:
         is_confirmed = confirmed.outcome is EarlierTestsOutcome.FAIL and (
             names or not all(row.tests for row in failures)
         )
-        return replace(confirmed, failed_tests=names, adds_no_test=check.adds_no_test) if is_confirmed else check
+        if not is_confirmed:
+            return check
+        # The files that differ from the base are the change of an earlier commit.
+        return replace(confirmed, failed_tests=names, changed_files=(), adds_no_test=check.adds_no_test)
 
     async def _count_tests_before(self, start: str, check: EarlierTestsCheck) -> SuiteCounts | None:
         """Return the counts of ``start``. Its tests are run for that only if some may have been lost."""
@@ -123,17 +129,37 @@ class WorkChecker:
     async def _credit_restoration(self, check: EarlierTestsCheck, weakening: str) -> EarlierTestsCheck:
         """Add the commit ``weakening`` to those that ``check`` has restored, if the tests from before it pass again."""
         starts = await self._starts.find_starts(weakening)
+        still_lost: list[str] = []
         for start in starts:
             before = await self._starts.add_base(start)
+            still_gone = await self._list_tests_still_gone(start, weakening, before)
+            if still_gone and not await self._has_broken_tests(start, weakening):
+                return check
             restoration = await self._single_run_checker.check(before, self._commit, self._own_report)
             if not has_passed(restoration):
                 return check
-        check = replace(check, restored_commits=(*check.restored_commits, weakening))
+            still_lost += [name for name in restoration.lost_tests if name in still_gone]
+        check = replace(
+            check,
+            restored_commits=(*check.restored_commits, weakening),
+            # The code passes them again, so the warning about ``weakening`` ends. That they are gone must not.
+            lost_tests=tuple(dict.fromkeys((*check.lost_tests, *still_lost))),
+        )
         for start in starts:
             if check.outcome is EarlierTestsOutcome.FAIL:
                 undone = await self._checker.check(start, weakening, RunReport())
                 check = _excuse_weakened_tests(check, undone)
         return check
+
+    async def _list_tests_still_gone(self, start: str, weakening: str, before: str) -> set[str]:
+        """Return the tests that ``weakening`` has removed, and that the commit has not brought back."""
+        then = await self._checker.read_suite(start, weakening)
+        now = await self._checker.read_suite(before, self._commit)
+        return {test.label for test in then.lost_tests} & {test.label for test in now.lost_tests}
+
+    async def _has_broken_tests(self, start: str, weakening: str) -> bool:
+        check = await self._single_run_checker.check(start, weakening, RunReport())
+        return check.outcome is EarlierTestsOutcome.FAIL
 
 
 def _skips_more(now: SuiteCounts | None, then: SuiteCounts | None) -> bool:
@@ -151,7 +177,7 @@ def _excuse_weakened_tests(check: EarlierTestsCheck, undone: EarlierTestsCheck) 
     Their weakened versions expect the wrong behaviour. If the output names no tests, the files decide.
     """
     remaining = tuple(name for name in check.failed_tests if name not in undone.failed_tests)
-    has_other_files = not {*check.changed_files} <= {*undone.changed_files}
+    has_other_files = not check.changed_files or not {*check.changed_files} <= {*undone.changed_files}
     if remaining or (not check.failed_tests and has_other_files):
         return replace(check, failed_tests=remaining)
     return replace(check, outcome=EarlierTestsOutcome.PASS, failed_tests=())
