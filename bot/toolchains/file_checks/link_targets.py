@@ -10,10 +10,13 @@ from urllib.parse import unquote
 TARGET = re.compile(
     r"""(?: \]\( | \]: | =(?:(?<=\s[hH][rR][eE][fF]=)|(?<=\s[sS][rR][cC]=)) ) [ \t]{0,9} (?:\n[ \t>]{0,20})?
     ( <[^<>\n]{1,999}> | "[^"<>\n]{1,999}" | '[^'<>\n]{1,999}'
-    | (?<==) [^\s"'<>]{1,999} | (?: [^\s()\\]{1,999} | \\\S | \([^\s()]{0,999}\) ){1,99} )""",
+    | (?<==) [^\s"'<>]{1,999} | (?: [^\s()\\]{1,999} | \\\S | \([^\s()]{0,999}\) ){0,99} )""",
     re.VERBOSE,
 )
-"""Matches the target of an inline link, a definition or an attribute, with its brackets or quotes."""
+"""Matches the target of an inline link, a definition or an attribute, with its brackets or quotes.
+
+The target may be empty. So no search fails again and again, which would keep other threads waiting.
+"""
 _MAX_ADDRESS_CHARS = 2_000
 _NOT_RELATIVE = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*:|//")
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
@@ -22,7 +25,7 @@ _ENTITY = re.compile(r"&#?\w{1,32};")
 
 def strip_delimiters(target: str) -> str:
     """Return ``target`` without the angle brackets or quotes around it."""
-    return target[1:-1].strip() if target[0] + target[-1] in ("<>", '""', "''") else target
+    return target[1:-1].strip() if target[:1] + target[-1:] in ("<>", '""', "''") else target
 
 
 def parse_link_path(target: str) -> str:
