@@ -37,6 +37,8 @@ class SyntaxFault(NamedTuple):
 
     line: int
     message: str
+    is_newer_python: bool = False
+    """Whether the line is known to be right for a later version of Python than this one."""
 
 
 def find_new_syntax_fault(old: TextFile | None, new: TextFile) -> SyntaxFault | None:
@@ -47,6 +49,8 @@ def find_new_syntax_fault(old: TextFile | None, new: TextFile) -> SyntaxFault | 
     fault = _find_fault(new, had_front_matter=had_front_matter)
     if fault and old and old.text.strip() and _find_fault(old, had_front_matter=True):
         return None
+    if fault and fault.is_newer_python:
+        raise BeyondLimits
     return fault
 
 
@@ -75,10 +79,10 @@ def _parse_python(file: TextFile) -> SyntaxFault | None:
         with warnings.catch_warnings(action="ignore"):
             compile(file.text, "", "exec", dont_inherit=True)
     except SyntaxError as error:
-        is_newer = sys.version_info < (3, 12) and _SYNTAX_OF_PYTHON_3_12.match(error.text or "")
-        if is_newer or error.msg.startswith("too many "):  # "too many nested parentheses", and the like
+        if error.msg.startswith("too many "):  # "too many nested parentheses", and the like
             raise BeyondLimits from None
-        return SyntaxFault(error.lineno or 0, "{} (Python {}.{})".format(error.msg, *sys.version_info))
+        is_newer = sys.version_info < (3, 12) and bool(_SYNTAX_OF_PYTHON_3_12.match(error.text or ""))
+        return SyntaxFault(error.lineno or 0, "{} (Python {}.{})".format(error.msg, *sys.version_info), is_newer)
     return None
 
 

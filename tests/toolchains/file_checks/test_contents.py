@@ -75,6 +75,7 @@ def test_python_that_is_newer_than_the_runner_is_no_fault() -> None:
     expected = ["unchecked"] if sys.version_info < (3, 12) else []
 
     assert list_faults("a.py", "", "def first[T](items: list[T]) -> T: ...\n") == expected
+    assert list_faults("a.py", "type Beds = int\n", "type Beds = int\ntype Rows = int\n") == []
 
 
 @pytest.mark.parametrize(
