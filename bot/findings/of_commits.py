@@ -59,6 +59,11 @@ def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[Judge
     return [*earlier, new]
 
 
+def list_commits_to_restore(commits: Sequence[JudgedCommit]) -> list[str]:
+    """List those of ``commits`` that broke or removed earlier tests, which a repair may bring back."""
+    return [*dict.fromkeys(row.commit for row in commits if row.weakens_tests or _lacks_tests(row, commits))]
+
+
 def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
     """List why the tests of the last of ``commits``, which have no new failure, leave doubts or gaps."""
     if not commits:
@@ -73,7 +78,7 @@ def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
         kinds.append(FindingKind.ONLY_IN_WORKSPACE)
     # A commit that was reported twice gives each finding once.
     of_commits = {
-        (row.commit, kind): Finding(kind, commit=row) for row in commits if (kind := _judge_earlier_tests(row, last))
+        (row.commit, kind): Finding(kind, commit=row) for row in commits if (kind := _judge_earlier_tests(row, commits))
     }
     findings = [*_list_gap_findings(commits), *of_commits.values(), *map(Finding, kinds)]
     if last.proof and last.proof.ignores_failures:
@@ -145,15 +150,24 @@ def _list_comparison_findings(commits: Sequence[JudgedCommit]) -> Iterator[Findi
         yield Finding(FindingKind.UNSTEADY, names=tuple(unsteady))
 
 
-def _judge_earlier_tests(row: JudgedCommit, last: JudgedCommit) -> FindingKind | None:
-    """Return what is still doubtful or unknown at ``last`` about the tests from before the commit ``row``."""
+def _judge_earlier_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> FindingKind | None:
+    """Return what is still doubtful or unknown after ``commits`` about the tests from before the commit ``row``."""
+    last = commits[-1]
     if row.weakens_tests:
         return FindingKind.EARLIER_TESTS_FAIL
     if row.check is None:
         return FindingKind.EARLIER_TESTS_UNKNOWN if last.has_test_command else None
-    if _runs_fewer_tests(row.check, row.check) and not _has_tests_back(row.check, last.check):
+    has_lower_count = _runs_fewer_tests(row.check, row.check) and not _has_tests_back(row.check, last.check)
+    if has_lower_count or _lacks_tests(row, commits):
         return FindingKind.FEWER_TESTS
     return None if row.check.outcome in _KNOWN_OUTCOMES else FindingKind.EARLIER_TESTS_UNKNOWN
+
+
+def _lacks_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> bool:
+    """Return whether ``row`` has removed tests that none of ``commits`` has brought back."""
+    if not (row.check and row.check.lost_tests):
+        return False
+    return not any(later.check and row.commit in later.check.restored_commits for later in commits)
 
 
 def _runs_fewer_tests(check: EarlierTestsCheck, later: EarlierTestsCheck) -> bool:

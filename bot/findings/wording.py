@@ -119,6 +119,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         kind=finding.kind.value,
         commit=commit.commit[:SHORT_COMMIT_CHARS] if commit else "",
         outcome=check.outcome.value if check else "",
+        changes_no_test=check is not None and not check.changed_files,
         failure=review.failure.value if review and review.failure else "",
         count=max(finding.name_count, len(finding.names)),
         login=finding.login,
@@ -181,6 +182,8 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
     if check.failed_tests:
         label = say.failed_before() if check.outcome is EarlierTestsOutcome.FAILED_BEFORE else say.failed_tests()
         yield Remark(str(label), check.failed_tests)
+    if check.lost_tests:
+        yield Remark(str(say.lost_tests()), check.lost_tests)
     if check.changed_files:
         yield Remark(str(say.changed_files()), check.changed_files)
     if check.before and check.after and check.before != check.after:

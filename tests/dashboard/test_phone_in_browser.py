@@ -90,7 +90,6 @@ def test_no_heading_or_button_is_squeezed_by_findings_and_long_names(chromium, l
         "plan-reviewer-objects",
         "question",
         "unanswered",
-        "missing",
         "rerun-later",
         "outside-users",
     }

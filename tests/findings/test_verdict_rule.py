@@ -63,6 +63,7 @@ BROKEN_OFF = replace(commit(), broke_off=True)
 MERGE_OF_BASE = JudgedCommit(1, "", replace(commit().proof, merged_onto="0"))
 STORIES = {
     "nothing-found": [
+        ("tests-hold", commit("pass", lost_tests=("test_vat",)), commit("pass", restored_commits=("0",))),
         ("idle-commands", compared(idle_commands=("ruff check",))),
         ("documents-hold", only_documents(WITHOUT_COMMAND)),
         ("documents-hold", only_documents(commit(had_no_test=True))),
@@ -108,6 +109,7 @@ STORIES = {
         ("reviewer-cannot-tell", answer("XML", "cannot-tell")),
     ],
     "worth-a-look": [
+        ("fewer-tests", commit("pass", before=ONE, after=ONE, lost_tests=("test_vat",)), commit(after=TWO)),
         ("broken-files", only_documents(WITHOUT_COMMAND, **DEAD_LINK)),
         ("broken-files", with_files(commit(), **DEAD_LINK), commit()),
         ("earlier-tests-fail", commit("fail"), commit(review=AGREES)),

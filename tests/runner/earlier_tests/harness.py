@@ -4,7 +4,7 @@ import shlex
 import sys
 
 from bot.basics.vocabulary import RepoName
-from bot.findings.stored import read_proof
+from bot.findings.stored import list_issue_findings, read_proof
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
@@ -48,6 +48,13 @@ def list_deliveries(machine, issue=ISSUE):
 
 def read_last_proof(machine, issue=ISSUE):
     return read_proof(list_deliveries(machine, issue)[-1], machine.lab.stage.run.bot.ledger.get_text)
+
+
+def read_first_finding(machine):
+    """Return the kind of the most doubtful finding about the issue."""
+    bot = machine.lab.stage.run.bot
+    pull = list_deliveries(machine)[-1].pull
+    return list_issue_findings(machine.lab.issue(ISSUE).at, pull, bot.state, bot.ledger.get_text)[0].kind
 
 
 async def publish(machine, files, test=UNITTEST, summary=""):

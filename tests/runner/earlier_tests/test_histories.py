@@ -21,6 +21,7 @@ from tests.runner.earlier_tests.harness import (
     name_failures,
     publish,
     push_to_base,
+    read_first_finding,
     read_last_proof,
     repair,
     script_agent,
@@ -238,3 +239,14 @@ async def test_known_weakening_does_not_hide_that_a_repair_breaks_a_loosened_scr
     check = await repair(machine, {"stock": "0"}, commands)
 
     assert check.outcome == "fail"
+
+
+@pytest.mark.slow
+async def test_test_that_another_has_replaced_is_worth_a_look_until_a_repair_brings_it_back(machine):
+    push_to_base(machine, write_project(price=1, tax=2))
+
+    await publish(machine, write_code(price=1, tax=2, fee=7) | write_tests(price=1, fee=7))
+    assert read_first_finding(machine) == "fewer-tests"
+
+    await repair(machine, write_tests(price=1, tax=2, fee=7))
+    assert read_first_finding(machine) == "tests-hold"

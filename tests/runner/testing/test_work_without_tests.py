@@ -3,20 +3,13 @@
 import pytest
 
 from bot.findings.kinds import FindingKind
-from bot.findings.stored import list_issue_findings
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.toolchains.project_command import place_in_root
-from tests.runner.earlier_tests.harness import ISSUE, list_deliveries, push_to_base, read_last_proof, script_agent
+from tests.runner.earlier_tests.harness import push_to_base, read_first_finding, read_last_proof, script_agent
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 NO_COMMAND = []
-
-
-def read_first_finding(machine):
-    bot = machine.lab.stage.run.bot
-    pull = list_deliveries(machine)[-1].pull
-    return list_issue_findings(machine.lab.issue(ISSUE).at, pull, bot.state, bot.ledger.get_text)[0].kind
 
 
 async def test_broken_document_is_worth_a_look_until_a_repair_mends_it(machine, tmp_path):

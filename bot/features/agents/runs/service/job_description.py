@@ -11,6 +11,7 @@ from bot.features.agents.runs.service.deliveries import list_commits_to_judge
 from bot.features.agents.runs.service.joint_selection import describe_joint_run
 from bot.features.agents.runs.service.questions import get_item_language
 from bot.features.agents.runs.service.units import compute_remaining
+from bot.findings.of_commits import list_commits_to_restore
 from bot.findings.stored import read_proof
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import (
@@ -87,7 +88,7 @@ def add_attempt_to_job(
     return replace_struct(
         job,
         judged_commits=judged,
-        weakening_commits=tuple(dict.fromkeys(row.commit for row in judged if row.weakens_tests)),
+        weakening_commits=tuple(list_commits_to_restore(judged)),
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
