@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
 from bot.record.plain import to_plain
 from bot.runner_api.preflight import (
@@ -20,6 +21,7 @@ from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 SHOWN_FOLDERS = 5
+SHOWN_FILES = 20
 MAX_SINGLE_WARNINGS = 3
 
 
@@ -43,18 +45,20 @@ class CommandsRefused(UserMistake):
 def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
     """Say what was found, and what to do about it."""
     detail = " ".join(finding.detail.split()).removesuffix(".")
+    if finding.has_only_documents:
+        return _render("only_documents", language, subject=finding.subject)
     return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
 
 
 def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
     """Return ``findings`` with one for all repositories that lack tests or a check, if these would hide the rest."""
-    names: dict[tuple[Problem, str], list[str]] = {}
+    names: dict[PreflightFinding, list[str]] = {}
     for finding in findings:
         if finding.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
-            names.setdefault((finding.problem, finding.detail), []).append(finding.subject)
+            names.setdefault(replace(finding, subject=""), []).append(finding.subject)
     joined = {key: ", ".join(subjects) for key, subjects in names.items() if len(subjects) > MAX_SINGLE_WARNINGS}
-    others = (finding for finding in findings if (finding.problem, finding.detail) not in joined)
-    return [*others, *(PreflightFinding(problem, subject, detail) for (problem, detail), subject in joined.items())]
+    others = (finding for finding in findings if replace(finding, subject="") not in joined)
+    return [*others, *(replace(finding, subject=subject) for finding, subject in joined.items())]
 
 
 def describe_proposed_commands(
@@ -77,7 +81,11 @@ def describe_proposed_commands(
 def classify_base_test(test: BaseTest) -> str:
     """Return the word by which a template chooses the sentence for ``test``. It is empty until there is a result."""
     if test.outcome == "failed" and test.can_be_compared:
-        return "checks-nothing" if test.unchecked_commands else "old-failures"
+        if test.unchecked_commands:
+            return "checks-nothing"
+        return "idle" if any(result.is_idle for result in test.commands) else "old-failures"
+    if test.fails_only_proposals:
+        return "unproven"
     return test.outcome or ""
 
 
@@ -87,6 +95,8 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     detail = test.detail
     if outcome == "checks-nothing":
         detail = ", ".join(f"`{result.command}` ({result.ending})" for result in test.unchecked_commands)
+    elif outcome == "idle":
+        detail = ", ".join(f"`{result.command}`" for result in test.commands if result.is_idle)
     sentence = _render(
         "base_test",
         language,
@@ -101,6 +111,13 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
     folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
     return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
+
+
+def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) -> str:
+    """Name the files of tests that seem to read another clone. The text is empty if there is none."""
+    paths = test.tests_of_other_clone
+    files = [f"`{path}`" for path in paths[:SHOWN_FILES]] + (["…"] if len(paths) > SHOWN_FILES else [])
+    return _render("other_clone", language, repository=test.repository, files=", ".join(files)) if paths else ""
 
 
 def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
@@ -119,6 +136,7 @@ def describe_command_outcome(result: CommandResult, language: Language = Languag
         "command_outcome",
         language,
         outcome=result.outcome.value,
+        is_set_up=result.is_set_up,
         passed=str(result.passed_count),
         failed=str(result.failed_count),
     )

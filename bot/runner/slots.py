@@ -25,6 +25,7 @@ from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.profiles.changes import reload_accepted_commands
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
@@ -171,6 +172,9 @@ class AgentRunner:
             if not wait_seconds:
                 self._slots_awaiting_answer.add(slot)
             answer = await self._ask_for_work(slot, wait_seconds)
+            if answer.job:  # Its repository may have a new name.
+                self._slots_awaiting_answer.add(slot)
+                await self._follow_renames()
             self._slots_awaiting_answer.discard(slot)
             self._set_slot_count(answer.slots)
             if answer.job:
@@ -186,6 +190,11 @@ class AgentRunner:
                 await asyncio.sleep(min(wait_seconds, 0.25) - (time.monotonic() - started_at))
                 wait_seconds = 1 if self._once else LONG_POLL_SECONDS
         del self.attempts[slot]
+
+    async def _follow_renames(self) -> None:
+        accepted = await reload_accepted_commands(self._parts)
+        if accepted != self._parts.profile.accepted:
+            self.change_profile(self._parts.profile.with_accepted(accepted), self._work_request)
 
     async def _ask_for_work(self, slot: int, wait_seconds: int) -> runs.NextResult:
         """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one.

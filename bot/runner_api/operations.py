@@ -5,7 +5,9 @@ Their handlers belong to features, so ``bot/features/agents/runs/service/binding
 
 from bot.api.arguments import Outcome
 from bot.api.operation import CallerRight, Operation, OperationEffect, Tool
+from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import agent_tools, jobs, pins, reviews, runs
+from bot.runner_api.repository_names import RepositoryNames
 
 READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
@@ -27,6 +29,7 @@ PRIVATE_DEPENDENCIES = Operation(
     effect=READS,
     right=RUNNER,
 )
+REPOSITORY_NAMES = Operation("runs.repository_names", Nothing, RepositoryNames, effect=READS, right=RUNNER)
 BEGIN_REVIEW = Operation(
     "runs.begin_review", reviews.BeginReview, reviews.ReviewAllowance, effect=IDEMPOTENT, right=RUNNER
 )

@@ -47,11 +47,6 @@ class Problem(StrEnum):
     ON_BATTERY = "on-battery"
     NOT_CHECKED = "not-checked"
 
-    @property
-    def is_advice(self) -> bool:
-        """Whether it is about the set-up alone, and the work gets to its merge without it."""
-        return self is Problem.NOT_ADOPTED
-
 
 @dataclass(frozen=True, slots=True)
 class PreflightFinding:
@@ -62,6 +57,13 @@ class PreflightFinding:
     """The repository, owner, profile, folder or proposed issue that has the problem."""
     detail: str = ""
     """A name, number or error that the problem's sentence quotes."""
+    has_only_documents: bool = False
+    """Whether a repository without tests has no code either, so that it needs none."""
+
+    @property
+    def is_advice(self) -> bool:
+        """Whether it is a mere note, since the work gets to its merge all the same."""
+        return self.problem is Problem.NOT_ADOPTED or self.has_only_documents
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,6 +188,8 @@ class CommandResult:
     """The words that say how a failing command has ended."""
     first_failures: tuple[str, ...] = ()
     """The names of the first few failed tests or type errors."""
+    is_idle: bool = False
+    """Whether its failure is a mere note, since tests or a build check the work."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,21 +211,28 @@ class BaseTest:
     """Whether work can be held against this run. Its failures then hold nothing up."""
     uncovered_folders: tuple[str, ...] = ()
     """The folders of the projects that no test command covers. The root's is ``.``."""
+    fails_only_proposals: bool = False
+    """Whether nothing can be compared, but no work waits, since all that fails is a proposal that never worked."""
+    tests_of_other_clone: tuple[str, ...] = ()
+    """The files of tests that have an absolute path through a folder with the repository's name."""
 
     @property
     def unchecked_commands(self) -> list[CommandResult]:
         """The commands that fail without naming a test, so that they will check no work."""
-        return [result for result in self.commands if result.outcome is CommandOutcome.CHECKS_NOTHING]
+        return [row for row in self.commands if row.outcome is CommandOutcome.CHECKS_NOTHING and not row.is_idle]
 
     @property
     def stops_work(self) -> bool:
         """Whether no work can be tested in the repository until a person acts."""
-        return self.outcome == "not-run" or (self.outcome == "failed" and not self.can_be_compared)
+        can_go_on = self.can_be_compared or self.fails_only_proposals
+        return self.outcome == "not-run" or (self.outcome == "failed" and not can_go_on)
 
     @property
     def has_problem(self) -> bool:
         """Whether the work stops, or will not be checked in full."""
-        return self.stops_work or self.outcome == "no-test" or bool(self.unchecked_commands)
+        return (
+            self.stops_work or self.outcome == "no-test" or self.fails_only_proposals or bool(self.unchecked_commands)
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,7 @@ import asyncio
 import secrets
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager, closing, contextmanager
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured
@@ -17,7 +17,9 @@ from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles
 from bot.runner.jobs.loop import JobLoop
+from bot.runner.profiles.renames import follow_renames_of_bot, keep_following_renames
 from bot.runner_api.jobs import TakeJob
+from bot.system.tasks import cancel_and_wait
 
 if TYPE_CHECKING:
     from bot.runner.parts import RunnerParts
@@ -67,6 +69,8 @@ class LocalJobs:
         folder = locate_runner_folder(environment, None)
         subjects = tuple(only)
         stays = not (subjects or machine_kinds)
+        self._environment = environment
+        self._tell_once = cache(tell)
         self.bot = connect_as_operator(environment)
         self.profiles = LocalProfiles(
             environment=environment,
@@ -85,13 +89,18 @@ class LocalJobs:
     async def run(self) -> None:
         """Do jobs until this is cancelled."""
         async with aclosing(self.bot):
-            await self.loop.run()
+            renaming = asyncio.create_task(keep_following_renames(self.bot, self._environment, self._tell_once))
+            try:
+                await self.loop.run()
+            finally:
+                await cancel_and_wait(renaming)
 
     def do_due_jobs(self) -> None:
         """Do the jobs that are due now. Raises Outage."""
 
         async def run_until_idle() -> None:
             async with aclosing(self.bot):
+                await follow_renames_of_bot(self.bot, self._environment, self._tell_once)
                 await self.loop.run_until_idle()
 
         asyncio.run(run_until_idle())

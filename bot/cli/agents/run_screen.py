@@ -15,7 +15,7 @@ from bot.cli.output.formatting import collapse_whitespace, replace_hidden_charac
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
@@ -66,6 +66,9 @@ def _format_event(event: RunnerEvent) -> str:
     log_hint = (
         substitute_program_name(f" (`ecos run logs '{event.item}'`)") if event.ending in _ENDINGS_WITH_LOG_HINT else ""
     )
+    if event.item and event.ending in BASE_FAULTS:
+        search = f"ecos run tests {event.item.partition('#')[0]} --ask-agent"
+        log_hint += substitute_program_name(f". If the commands are at fault, `{search}` finds others.")
     return f"{clock_time}  {event.item}  {description}{log_hint}"
 
 

@@ -31,7 +31,7 @@ from bot.system.terminal import has_terminal
 @click.option("--ask-agent", is_flag=True, help="Let your agent find the commands. That counts against its limits.")
 @click.option("--setup", metavar="COMMAND", multiple=True, help="Replace the set-up. Repeat it for each command.")
 @click.option("--test", metavar="COMMAND", multiple=True, help="Replace the tests. Repeat it for each command.")
-@click.option("--agent", metavar="PROFILE", help="The profile for the three options above, if you have several.")
+@click.option("--agent", metavar="PROFILE", help="The profile that tries or finds the commands, if you have several.")
 @pass_settings
 def tests_command(
     environment: Mapping[str, str],
@@ -51,20 +51,31 @@ def tests_command(
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
     for that repository. Commands that you have accepted earlier stay.
 
+    While the bot runs, accepted commands are tried on the default branch at once, and otherwise at their first use.
+    A proposal that has never worked makes no work wait.
+
     A COMMAND is written as in "cd frontend && CI=true npm test", although no shell runs it. "none" empties a list.
     """
-    if ask_agent or setup or test or agent:
-        from bot.cli.agents.repository_commands import changing  # noqa: PLC0415 the runner takes long to import
+    named = [str(_parse_repository_name(word)) for word in repositories]
+    from bot.cli.agents.repository_commands import changing, naming, trying  # noqa: PLC0415 they take long to import
 
-        named = [str(_parse_repository_name(word)) for word in repositories]
+    if ask_agent or setup or test:
         request = changing.ChangeRequest(named, agent, setup, test, ask_agent=ask_agent, accept=accept)
         return changing.change_commands(environment, request)
-    names = [*dict.fromkeys(_parse_repository_name(word.casefold()) for word in repositories)]
-    proposals = fetch_test_proposals(click.get_current_context().obj, environment, names)
+    current_names = naming.follow_renames_of_ledger(environment, named)
+    names = [*dict.fromkeys(_parse_repository_name(name.casefold()) for name in current_names)]
+    folder = locate_runner_folder(environment, None)
+    profiles = [load_local_profile(agent, folder, environment)] if agent else load_likely_profiles(environment)
+    proposals = fetch_test_proposals(click.get_current_context().obj, environment, names, profiles)
     problems = [*proposals.describe_gaps(), *proposals.settled.values()]
     if not proposals.steps:
         problems += proposals.notes
-    elif not confirm_test_proposals(proposals, environment, accept=accept):
+    elif confirm_test_proposals(proposals, environment, accept=accept):
+        # A profile's own commands are not what was accepted. A proposal that fails stops no work, so it is no error.
+        tried = [name for name in proposals.steps if all(row.takes_accepted_tests(name) for row in profiles)]
+        if tried:
+            trying.try_saved_commands(environment, profiles[0].name if len(profiles) == 1 else "", tried)
+    else:
         problems.append("Nothing was saved. To accept without a question, add --accept.")
     if problems:
         raise UserMistake("\n".join(problems))
@@ -81,10 +92,9 @@ def fetch_test_proposals(
     terminal: Terminal,
     environment: Mapping[str, str],
     repositories: Sequence[RepoName],
-    profile: AgentLaunchProfile | None = None,
+    profiles: Sequence[AgentLaunchProfile],
 ) -> ProposedTests:
-    """Propose commands for ``profile``, or for those that the user is likely to run. Raises Outage."""
-    profiles = [profile] if profile else load_likely_profiles(environment)
+    """Propose commands for ``repositories``, and note which of ``profiles`` would not run them. Raises Outage."""
 
     def open_github() -> AbstractAsyncContextManager[GitHub]:
         from bot.runner.github.sender import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import

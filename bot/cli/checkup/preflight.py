@@ -10,6 +10,7 @@ from bot.preflight.texts import (
     describe_base_test,
     describe_command_result,
     describe_finding,
+    describe_other_clone,
     describe_settings,
 )
 from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightFinding, PreflightRequest, Problem
@@ -39,6 +40,8 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
 def report_preflight_finding(finding: PreflightFinding) -> DoctorFinding:
     """Return a finding of the preflight as one of ``ecos doctor``."""
     subject = "token" if finding.problem in _SCOPE_PROBLEMS else "agents"
+    if finding.has_only_documents:
+        return report_ok(subject, describe_finding(finding))
     make_finding = report_wrong if finding.problem is Problem.NO_REPO_SCOPE else report_warning
     return make_finding(subject, describe_finding(finding))
 
@@ -47,6 +50,8 @@ def _report_base_tests(tests: Iterable[BaseTest]) -> Iterator[DoctorFinding]:
     for test in tests:
         make_finding = report_warning if test.has_problem else report_ok
         yield make_finding("base", describe_base_test(test))
+        if other_clone := describe_other_clone(test):
+            yield report_warning("base", other_clone)
         for result in test.commands:
             checks_something = result.outcome in (CommandOutcome.PASSES, CommandOutcome.OLD_FAILURES)
             make_finding = report_ok if checks_something else report_skipped

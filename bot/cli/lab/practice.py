@@ -114,11 +114,11 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
-    chosen_agent = prepare_start(terminal, options, agent, None)
-    if chosen_agent is None and agent != NO_AGENT:
+    choices = prepare_start(terminal, options, agent, None)
+    if choices.agent is None and agent != NO_AGENT:
         raise Misconfigured(_NO_AGENT_ERROR)
     # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
-    helper = chosen_agent or NO_AGENT
+    helper = choices.agent or NO_AGENT
     terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}
     if sentence:
         print_safe_text(f"\nType this into the dashboard's box: {sentence}")
@@ -126,7 +126,7 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     variables = {**demo.variables, "ECOS_ECOSYSTEM": str(Path(demo.folder, "ecosystem.yml"))}
     with announce_demo(original, Demo(demo.folder, demo.url, demo.story, variables)) as mark_ready:
         mark_ready()
-        run_bot_and_runner(terminal, chosen_agent, in_browser=has_terminal())
+        run_bot_and_runner(terminal, choices, in_browser=has_terminal())
 
 
 def _name_clones(clones: Sequence[Path]) -> dict[str, Path]:

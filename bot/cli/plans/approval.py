@@ -176,7 +176,7 @@ def _show_preflight(preflight: Preflight) -> None:
     for line in describe_settings(preflight):
         _print_line(line)
     for finding in join_repeated_findings(preflight.findings):
-        label = "Note" if finding.problem.is_advice else "Warning"
+        label = "Note" if finding.is_advice else "Warning"
         _print_line(f"{label}: {describe_finding(finding)}")
     for test in preflight.base_tests:
         _show_base_test(test)

@@ -61,10 +61,10 @@ def up_command(
 
     from bot.cli.up.preparation import prepare_start  # noqa: PLC0415
 
-    chosen_agent = prepare_start(terminal, options, agent, model, notify=notify)
+    choices = prepare_start(terminal, options, agent, model, notify=notify)
     remember_installation(terminal.environment, folder)
 
     from bot.cli.up.together import run_bot_and_runner  # noqa: PLC0415
 
-    run_bot_and_runner(terminal, chosen_agent, in_browser=not no_browser)
+    run_bot_and_runner(terminal, choices, in_browser=not no_browser)
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))

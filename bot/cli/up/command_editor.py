@@ -72,7 +72,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "Propos
     profiles = load_likely_profiles(settings)
     # Accepted commands do not run for a profile that has its own.
     wanting = [name for name in names if not profiles or any(row.takes_accepted_tests(str(name)) for row in profiles)]
-    return fetch_test_proposals(terminal, settings, wanting)
+    return fetch_test_proposals(terminal, settings, wanting, profiles)
 
 
 def _build_proposed_commands(terminal: Terminal, proposals: "ProposedTests") -> ProposedCommands:

@@ -24,20 +24,20 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 MAX_TEST_PROPOSALS = 20
 
 
-def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -> str:
-    """Return the name of the profile to run: ``requested``, or else the user's answer. The name may be ``none``.
+def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -> tuple[str, list[str]]:
+    """Return the name of the profile to run, and the repositories whose commands the user has just accepted.
 
-    For a new profile, it also shows which issues the agent would take, and with ``may_ask`` offers test
-    commands.
+    The name is ``requested``, or else the user's answer. It may be ``none``. For a new profile, it also shows
+    which issues the agent would take, and with ``may_ask`` offers test commands.
     """
     settings = terminal.load_settings()
     if requested is not None and requested in (NO_AGENT, settings.get(AGENT_VARIABLE)):
-        return requested
+        return requested, []
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
         print_safe_text("\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`.")
         print_safe_text(f"{KILO_ADVICE}.")
-        return NO_AGENT
+        return NO_AGENT, []
     with open_ledger_view_or_empty(settings) as ledger:
         ledger.state.policy = read_settings(settings, complete=False).policy or ledger.state.policy
         print_safe_text("\n".join(("", *describe_agent_issues(ledger))))
@@ -45,8 +45,8 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     name = requested or _ask_for_agent(terminal, candidates)
     if may_ask and name != NO_AGENT:
         profile = load_profile(name, None, settings)
-        _offer_test_commands(terminal, repositories, profile)
-    return name
+        return name, _offer_test_commands(terminal, repositories, profile)
+    return name, []
 
 
 def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) -> dict[str, str]:
@@ -77,20 +77,23 @@ def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
     )
 
 
-def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profile: AgentLaunchProfile) -> None:
-    """Propose test commands for ``repositories``, and ask the user to confirm them.
+def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profile: AgentLaunchProfile) -> list[str]:
+    """Propose test commands for ``repositories``, and return those for which the user accepts them.
 
     An outage is only reported, so that the answers so far are not lost. A proposal's page offers the
     same later.
     """
     wanting = [repo for repo in repositories if profile.takes_accepted_tests(str(repo))]
     try:
-        proposals = fetch_test_proposals(terminal, terminal.load_settings(), wanting[:MAX_TEST_PROPOSALS], profile)
+        proposals = fetch_test_proposals(terminal, terminal.load_settings(), wanting[:MAX_TEST_PROPOSALS], [profile])
     except Outage as outage:
         print_safe_text(f"No test commands are proposed: {outage}")
-        return
+        return []
     if gaps := proposals.describe_gaps():
         print_safe_text("\n".join(("", *gaps)))
     if proposals.steps:
         print_safe_text("")
-        confirm_test_proposals(proposals, terminal.environment)
+        if confirm_test_proposals(proposals, terminal.environment):
+            print_safe_text("Once ecos runs, it tries them on the default branches. You need not wait for that.")
+            return [*proposals.steps]
+    return []

@@ -4,7 +4,7 @@ A later start imports none of the steps that it does not need.
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -28,10 +28,20 @@ from bot.crews.settings import EXTRACTIVE
 from bot.system.terminal import has_terminal
 
 
+@dataclass(frozen=True, slots=True)
+class StartChoices:
+    """What the user has chosen for this start."""
+
+    agent: str | None
+    """The profile to run, if any."""
+    untried_repositories: tuple[str, ...] = ()
+    """The repositories whose commands were just accepted."""
+
+
 def prepare_start(
     terminal: Terminal, options: Options, agent: str | None, model: str | None, *, notify: bool | None = None
-) -> str | None:
-    """Set up and save whatever is missing or newly given as an option, and return the profile to run, if any."""
+) -> StartChoices:
+    """Set up and save whatever is missing or newly given as an option, and return what the start is to do."""
     model_settings = _validate_agent_and_model(terminal.load_settings(), agent, model)
     may_ask = has_terminal() and not options.yes
     notify_settings = _choose_notify_settings(terminal, notify, may_ask=may_ask)
@@ -42,10 +52,11 @@ def prepare_start(
     _save_model(terminal, model_settings)
     _save_and_apply_settings(terminal, notify_settings)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
+    accepted: list[str] = []
     if agent or (may_ask and is_first_time):
         from bot.cli.up.first_run import prepare_agent, prepare_reviewer  # noqa: PLC0415
 
-        name = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
+        name, accepted = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask and is_first_time and not terminal.load_settings().get("ECOS_LLM"):
             _save_model(terminal, _ask_for_model(terminal.load_settings(), name))
         _save_planner(terminal, name, may_ask=may_ask)
@@ -55,7 +66,7 @@ def prepare_start(
         name = NO_MODEL
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
-    return None if name == NO_MODEL else name
+    return StartChoices(None if name == NO_MODEL else name, tuple(accepted))
 
 
 def _validate_agent_and_model(settings: Mapping[str, str], agent: str | None, model: str | None) -> dict[str, str]:

@@ -23,6 +23,7 @@ from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
+from bot.cli.up.preparation import StartChoices
 from bot.cli.up.scripts import ScriptRunners
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
@@ -41,7 +42,7 @@ _JOBS_WORKER_NAME = "jobs of runners"
 _PORT_VARIABLES = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 
-def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
+def run_bot_and_runner(terminal: Terminal, choices: StartChoices, *, in_browser: bool) -> None:
     """Run the bot, the dashboard and the runner until Ctrl-C. After a full disk, they start again."""
     configure_logs_for_person(terminal.redaction, STANDING_BACK_MESSAGE)
     environment = terminal.load_settings()
@@ -54,7 +55,7 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
         try:
             # uvloop would fork this large process for each git command, which costs three times as much.
             with asyncio.Runner(loop_factory=new_event_loop if WINDOWS else None) as runner:
-                runner.run(_run_until_stopped(terminal, restored, agent, in_browser=in_browser))
+                runner.run(_run_until_stopped(terminal, restored, choices, in_browser=in_browser))
             break
         except Exception as error:  # Each part that writes reports a full disk in its own way.
             if not is_caused_by_full_disk(error, settings.data_dir):
@@ -64,7 +65,9 @@ def run_bot_and_runner(terminal: Terminal, agent: str | None, *, in_browser: boo
             should_start = runner.run(wait_for_room(settings, environment))
 
 
-async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool) -> None:
+async def _run_until_stopped(
+    terminal: Terminal, settings: Settings, choices: StartChoices, *, in_browser: bool
+) -> None:
     stop = create_stop_event()
     address_file = get_dashboard_address_path(settings.data_dir)
     async with start_bot(settings) as replica:
@@ -87,8 +90,9 @@ async def _run_until_stopped(terminal: Terminal, settings: Settings, agent: str 
         supervisor.keep_running(_JOBS_WORKER_NAME, jobs)
         tasks = [
             asyncio.create_task(_warn_of_model_problems(terminal, settings)),
-            supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
-            supervisor.start_essential("scripts", scripts.run(agent)),
+            asyncio.create_task(_try_new_commands(terminal, choices, tell)),
+            supervisor.start_essential("runner", _run_agent(terminal, choices.agent, stop)),
+            supervisor.start_essential("scripts", scripts.run(choices.agent)),
         ]
         try:
             async with stay_awake_for_work(terminal.load_settings(), has_message=messenger.has_message):
@@ -112,6 +116,25 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
             print_with_time(terminal.redaction(fault))
     if crewai_problem := await asyncio.to_thread(check_crewai, settings.crews):
         print_with_time(crewai_problem)
+
+
+async def _try_new_commands(terminal: Terminal, choices: StartChoices, tell: Callable[[str], None]) -> None:
+    """Try the commands that were accepted before the bot ran, beside all other work."""
+    if choices.agent and choices.untried_repositories:
+        run_on_default_branches = await asyncio.to_thread(_import_base_test)
+
+        def show(text: str) -> None:
+            for line in text.splitlines():
+                tell(line)
+
+        await run_on_default_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=show)
+
+
+def _import_base_test() -> Callable[..., Awaitable[object]]:
+    """Call this in a thread: the import takes long, and the dashboard must answer meanwhile."""
+    from bot.cli.agents.repository_commands.trying import run_on_default_branches  # noqa: PLC0415
+
+    return run_on_default_branches
 
 
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:

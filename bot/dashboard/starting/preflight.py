@@ -16,6 +16,7 @@ from bot.features.oversight.review.data import NamedItem
 from bot.preflight.texts import (
     describe_base_test,
     describe_finding,
+    describe_other_clone,
     describe_proposed_commands,
     describe_search,
     describe_settings,
@@ -68,21 +69,24 @@ async def describe_preflight(
     can_edit = parts.preflight.editor is not None
     local = [planned for planned in preflight.commands if not planned.is_remote]
     lacking = {planned.repository for planned in local if not planned.test}
-    untested = [row.subject for row in preflight.findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
+    notes = [finding for finding in preflight.findings if finding.has_only_documents]
+    findings = [finding for finding in preflight.findings if not finding.has_only_documents]
+    untested = [row.subject for row in findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # Proposing commands reads a repository's manifests, which is too much for all repositories with work.
     tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
     proposed, *additions = await asyncio.gather(
         _fetch_proposed_commands(untested, parts), *(_fetch_proposed_commands([name], parts) for name in sorted(tested))
     )
     return {
-        "settings": describe_settings(preflight, language),
+        "settings": [*describe_settings(preflight, language), *(describe_finding(note, language) for note in notes)],
         "warnings": [
             *(
                 describe_proposed_commands(finding, proposed, language) or describe_finding(finding, language)
-                for finding in preflight.findings
+                for finding in findings
                 if not (offers_adoption and finding.problem is Problem.NOT_ADOPTED)
             ),
             *(describe_base_test(test, language) for test in tests if test.has_problem),
+            *(describe_other_clone(test, language) for test in tests if test.tests_of_other_clone),
         ],
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),

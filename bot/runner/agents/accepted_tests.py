@@ -41,6 +41,7 @@ def replace_accepted_commands(
     """Make the set-up and test commands of ``steps`` the only ones of ``repository``. Raises Misconfigured.
 
     With ``is_proposal``, no person wrote the new ones among them, so they are unproven until they have worked.
+    So are those that an agent's search has found, unless the person has changed them.
     """
     file = locate_accepted_tests(environment)
     if file is None:
@@ -62,10 +63,33 @@ def replace_accepted_commands(
         earlier_commands = _gather_commands(before.get(name, RepositorySteps()))
         new_commands = _gather_commands(steps) - earlier_commands
         unproven.discard(name, new_commands | (earlier_commands - _gather_commands(steps)))
-        unproven.add(name, new_commands if is_proposal else ())
-        _write_atomically(file, new_text)
+        unproven.add(name, new_commands if is_proposal else unproven.select_found(name, new_commands))
+        write_atomically(file, new_text)
     except OSError as error:
         raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
+
+
+def rename_accepted_commands(renames: Mapping[str, str], environment: Mapping[str, str]) -> None:
+    """Give entries the new names of ``renames``, all at once and with their marks. Raises Misconfigured and OSError."""
+    file = locate_accepted_tests(environment)
+    if file is None or not renames:
+        return
+    before = load_accepted_tests(environment)
+    after = {renames.get(name, name): steps for name, steps in before.items()}
+    text = read_text(file)
+    for key, entry in reversed([*parse_document(text, "").iter_mapping("")]):
+        if entry.key and (new_name := renames.get(key.casefold())):
+            text = text[: entry.key.start_mark.index] + _format_key(new_name) + text[entry.key.end_mark.index :]
+    if len(after) != len(before) or not _is_read_as(text, after):
+        raise Misconfigured("the file would not give the commands back as they are")
+    unproven = locate_unproven_commands(environment)
+    marked = {old: [row for row in _gather_commands(before[old]) if unproven.has(old, row)] for old in renames}
+    write_atomically(file, text)
+    for old, new in renames.items():
+        unproven.discard(old, marked[old])
+        unproven.discard(new, _gather_commands(before[old]))
+    for old, new in renames.items():
+        unproven.add(new, marked[old])
 
 
 def _gather_commands(steps: RepositorySteps) -> set[ProjectCommand]:
@@ -84,7 +108,7 @@ def _is_read_as(text: str, expected: Mapping[str, RepositorySteps]) -> bool:
     return False
 
 
-def _write_atomically(file: Path, text: str) -> None:
+def write_atomically(file: Path, text: str) -> None:
     # The file may be a link into the user's repository of settings.
     target = file.resolve()
     target.parent.mkdir(parents=True, exist_ok=True)
@@ -143,7 +167,7 @@ def _format_entry(name: str, steps: RepositorySteps) -> str:
         "link": steps.link and place_in_root(*steps.link),
         "pin": steps.pin and place_in_root(*steps.pin),
     }
-    text = f"{_format_value([name])[1:-1]}:\n"
+    text = f"{_format_key(name)}:\n"
     for key, commands in commands_by_key.items():
         if commands is not None:
             text += f"  {key}:\n{_format_commands(commands, indent=4)}" if commands else f"  {key}: []\n"
@@ -159,6 +183,10 @@ def _format_commands(commands: Sequence[ProjectCommand], indent: int) -> str:
         long_form = {key: value for key, value in settings.items() if value}
         lines.append(f"{' ' * indent}- {_format_value(long_form if len(long_form) > 1 else settings['run'])}\n")
     return "".join(lines)
+
+
+def _format_key(name: str) -> str:
+    return _format_value([name])[1:-1]
 
 
 def _format_value(value: object) -> str:

@@ -101,6 +101,15 @@ class AgentLaunchProfile:
         """Return the profile without set-up and test commands, for a job that runs only the agent."""
         return replace(self, setup=(), test=(), repositories={}, accepted={}, predecessor=None)
 
+    def with_accepted(self, accepted: Mapping[str, RepositorySteps]) -> "AgentLaunchProfile":
+        """Return the profile with other accepted commands, which its predecessor and its fallbacks get too."""
+        return replace(
+            self,
+            accepted=accepted,
+            predecessor=self.predecessor and self.predecessor.with_accepted(accepted),
+            fallback_profiles=tuple(fallback.with_accepted(accepted) for fallback in self.fallback_profiles),
+        )
+
     def get_siblings(self, repository: str) -> tuple[str, ...]:
         """Return the names of the repositories that are copied beside each workspace of ``repository``."""
         candidates = (steps.siblings for steps in self._list_steps(repository))

@@ -41,7 +41,33 @@ class UnprovenCommands:
             with suppress(OSError):
                 remove_file(self.folder / _name_mark(repository, command))
 
+    def remember_found(self, repository: str, commands: Iterable[ProjectCommand]) -> None:
+        """Remember what an agent's search has found, since a person may accept it by typing it."""
+        if self.folder is not None:
+            with suppress(OSError):
+                self.folder.mkdir(parents=True, exist_ok=True)
+                (self.folder / _name_answer(repository)).write_text("\n".join(map(_digest, commands)), "ascii")
+
+    def select_found(self, repository: str, commands: Iterable[ProjectCommand]) -> list[ProjectCommand]:
+        """Return those of ``commands`` that are exactly as the last search has found them."""
+        if self.folder is not None:
+            with suppress(OSError, UnicodeDecodeError):
+                found = (self.folder / _name_answer(repository)).read_text("ascii").split()
+                return [command for command in commands if _digest(command) in found]
+        return []
+
+
+def _digest(command: ProjectCommand) -> str:
+    return _hash([command.folder, command.words, sorted(command.variables)])
+
+
+def _name_answer(repository: str) -> str:
+    return f"found-{_hash(repository.casefold())}"
+
 
 def _name_mark(repository: str, command: ProjectCommand) -> str:
-    identity = json.dumps([repository.casefold(), command.folder, command.words])
-    return hashlib.sha256(identity.encode()).hexdigest()[:32]
+    return _hash([repository.casefold(), command.folder, command.words])
+
+
+def _hash(identity: object) -> str:
+    return hashlib.sha256(json.dumps(identity).encode()).hexdigest()[:32]

@@ -134,9 +134,17 @@ class BaseBranchWatcher:
         with_tests = not (parts.profile.tests_first or base.with_stand_ins)
         run = await run_suite_on_base(parts, base, log, with_tests=with_tests)
         stage: Literal["setup-failed", "base-failed"] | None = None
-        if not run.can_be_compared:
+        if run.makes_work_wait:
             stage = "setup-failed" if run.set_up_failure else "base-failed"
-            detail = f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. Its output is in {log}"
+            detail = (
+                f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. "
+                f"`ecos run tests {name} --ask-agent` lets the agent find commands that work. The output is in {log}"
+            )
+        elif not run.can_be_compared:
+            detail = (
+                f"{name} no longer waits, but its proposed commands do not work on {base.branch}, so its work is not "
+                f"checked. `ecos run tests {name} --ask-agent` lets the agent find commands that work."
+            )
         elif not with_tests:
             detail = f"{name} no longer waits: its set-up works on {base.branch}."
         elif run.has_passed:
@@ -145,4 +153,4 @@ class BaseBranchWatcher:
             detail = f"{name} no longer waits: work can be compared with {base.branch}, although something fails there."
         await parts.bot.call(BASE, runs.BaseReport(parts.profile.name, self._runner, name, stage))
         parts.report(RunnerEvent(event="notice", detail=detail))
-        return run.can_be_compared
+        return not run.makes_work_wait

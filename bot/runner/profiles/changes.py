@@ -8,8 +8,16 @@ from functools import partial
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, locate_accepted_tests, locate_user_profiles
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    load_accepted_tests,
+    load_profile,
+    locate_accepted_tests,
+    locate_user_profiles,
+)
 from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.profiles.renames import follow_renames_of_bot, keep_following_renames
 from bot.system.file_changes import watch_files
 from bot.system.tasks import cancel_and_wait
 
@@ -23,12 +31,26 @@ async def watch_profile(
     ``file`` is the file that ``--profiles`` names.
     """
     task = asyncio.create_task(_reload_on_changes(parts, file, apply_profile))
+    renaming = asyncio.create_task(keep_following_renames(parts.bot, parts.environment, partial(report_notice, parts)))
     try:
         yield
     finally:
-        await cancel_and_wait(task)
+        await cancel_and_wait(task, renaming)
     if not task.cancelled():
         task.result()  # Raises what has ended it.
+
+
+async def reload_accepted_commands(parts: RunnerParts) -> Mapping[str, RepositorySteps]:
+    """Follow the renames of repositories now, and return the accepted commands as they then are."""
+    if parts.profile.accepted:
+        await follow_renames_of_bot(parts.bot, parts.settings, partial(report_notice, parts))
+        with suppress(Misconfigured):  # The last good ones stay in force.
+            return await asyncio.to_thread(load_accepted_tests, parts.settings)
+    return parts.profile.accepted
+
+
+def report_notice(parts: RunnerParts, detail: str) -> None:
+    parts.report(RunnerEvent(event="notice", detail=detail))
 
 
 async def _reload_on_changes(
@@ -55,7 +77,7 @@ async def _reload_on_changes(
             if changes := _list_changed_keys(parts.profile, profile):
                 detail += f" Changed: {', '.join(changes)}."
             parts = replace(parts, profile=profile)
-        parts.report(RunnerEvent(event="notice", detail=detail))
+        report_notice(parts, detail)
 
 
 def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list[str]:

@@ -14,6 +14,7 @@ from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult
 from bot.text.secrets import SecretScanner
@@ -59,7 +60,13 @@ async def run_base_test(parts: RunnerParts, base: BaseCommit, max_age_seconds: f
         run = await baseline.run(not_before)
     except CannotStart as error:
         return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
-    test = replace(test, uncovered_folders=await _read_uncovered_folders(parts, base))
+    git = parts.workspaces.get_clone(base.remote).git
+    tests_of_other_clone = await list_tests_of_other_clone(git, base.commit, base.repository)
+    test = replace(
+        test,
+        uncovered_folders=await _read_uncovered_folders(parts, base),
+        tests_of_other_clone=tuple(secrets.mask(strip_control_characters(path)) for path in tests_of_other_clone),
+    )
     return describe_suite_run(test, run, profile, secrets)
 
 
@@ -81,15 +88,22 @@ def list_unrun_commands(parts: RunnerParts, repository: str) -> tuple[CommandRes
 
 def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfile, secrets: SecretScanner) -> BaseTest:
     """Return ``test`` with the outcome of ``run``, and with a result for each command of ``profile``."""
-    runs = {result.command: result for result in run.commands}
+    idle = run.list_idle_commands()
+    described = {(row.command, row.is_set_up): _describe_run(row, secrets, is_idle=row in idle) for row in run.commands}
     tests = (
-        _describe_test(runs[command], secrets)
-        if command in runs
-        else _describe_unrun(command, secrets, is_set_up=False)
+        described.get((command, False)) or _describe_unrun(command, secrets, is_set_up=False)
         for command in profile.test_commands_for(test.repository)
     )
-    set_up = _describe_set_up(run, profile.setup_commands_for(test.repository), secrets)
-    test = replace(test, commands=(*set_up, *tests), can_be_compared=run.can_be_compared)
+    set_up_commands = profile.setup_commands_for(test.repository)
+    set_up = _describe_set_up(run, set_up_commands, secrets)
+    for position, command in enumerate(set_up_commands):
+        set_up[position] = described.get((command, True), set_up[position])
+    test = replace(
+        test,
+        commands=(*set_up, *tests),
+        can_be_compared=run.can_be_compared,
+        fails_only_proposals=not (run.can_be_compared or run.makes_work_wait),
+    )
     if run.has_passed:
         return replace(test, outcome="no-test" if run.report.had_no_test else "passed")
     return replace(test, outcome="failed", detail=(run.set_up_failure or run.failed_commands[0]).label)
@@ -114,10 +128,11 @@ def _describe_set_up(
     return [*passed, failed, *results[position + 1 :]]
 
 
-def _describe_test(run: CommandRun, secrets: SecretScanner) -> CommandResult:
+def _describe_run(run: CommandRun, secrets: SecretScanner, *, is_idle: bool) -> CommandResult:
     result = replace(
-        _describe_unrun(run.command, secrets, is_set_up=False),
+        _describe_unrun(run.command, secrets, is_set_up=run.is_set_up),
         passed_count=run.report.passed_count,
+        is_idle=is_idle and not run.names_its_failures,
     )
     if run.has_passed and run.checks_something:
         return replace(result, outcome=CommandOutcome.PASSES)

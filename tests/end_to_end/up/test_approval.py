@@ -155,6 +155,16 @@ async def test_approval_names_the_reviewer_and_says_that_its_program_is_missing(
 
 
 @pytest.mark.long
+async def test_repository_of_documents_needs_no_test_command(laptop):
+    laptop.act(acts.WriteFile, "core", "notes/harvest.md", "# Harvest\n")
+    laptop.open_labelled("core", "Describe the harvest")
+    async with propose_split(laptop):
+        output = (await laptop.run("doctor", "--all"))[1]
+    assert "noor/core has only documents and data" in output
+    assert re.findall(r"(\S+) has no test command", output) == ["noor/app"]
+
+
+@pytest.mark.long
 async def test_base_without_any_test_is_a_warning(laptop):
     laptop.install("check", "echo 'no tests ran in 0.01s'; exit 5")
     write_profile(laptop, test=["check"])

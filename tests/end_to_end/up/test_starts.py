@@ -23,6 +23,7 @@ async def test_first_ecos_up_asks_three_questions_and_opens_a_tested_pull_reques
     model = f"{laptop.box.url}/nothing house GATEWAY"
 
     async with laptop.up(answers=["", "", model], GATEWAY=KEY) as up:
+        await up.says("noor/core passes on main")
         await up.says("opened noor/core#")
         assert "correct it with `ecos up --model" in await up.says("lists no models")
 
@@ -136,6 +137,7 @@ async def test_repositories_without_a_proposal_do_not_hide_that_of_another(lapto
     assert code == 1
     assert "[uv, pip, install, -r, requirements/dev.txt, pytest]" in saved.read_text()
     assert "ecos also links unmerged libraries" in output
+    assert "They are tried at their first use." in output
     assert "noor/old is to run no tests" in output
     assert "noor/absent cannot be read" in output
     assert "No test command fits both the files of noor/core and" in output
@@ -158,7 +160,7 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     earlier = saved.read_text().splitlines()
     assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
     added = [line for line in saved.read_text().splitlines() if line not in earlier]
-    assert ["folder: tool" in line for line in added] == [True, True, True]
+    assert ["folder: tool" in line for line in added] == [True, True]
     code, output = await laptop.run("run", "tests", "noor/app", "--accept")
     assert (code, "has a test command already" in output) == (1, True)
 
@@ -170,3 +172,29 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
         await up.says("Dashboard: ")
         findings = (await laptop.run("doctor"))[1]
     assert re.findall(r"(\S+) matches no repository", findings) == ["noor/web"]
+
+
+@pytest.mark.long
+async def test_accepted_commands_are_tried_at_once_and_follow_a_renamed_repository(laptop):
+    laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")
+    laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
+    laptop.act(acts.WriteFile, "core", "broken", "")
+    laptop.act(acts.WriteFile, "app", "tests/check.sh", "cat 'C:\\dev\\app\\settings'")
+    laptop.install("make", f"pwd >> '{laptop.folder}/made'; test ! -e broken")
+
+    async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
+        await up.says("Dashboard: ")
+        code, output = await laptop.run("run", "tests", "noor/core", "noor/app", "--accept")
+        assert code == 0
+        assert "The proposed commands of noor/core do not work on main" in output
+        assert "through a folder with its name: `tests/check.sh`" in output
+        assert "noor/app passes on main" in output
+
+        laptop.act(acts.RenameRepository, "app", "shop")
+        laptop.act(acts.OpenIssue, "shop", "Show the new name to ecos", "")
+        await up.says("noor/app is now noor/shop")
+        (laptop.folder / "made").unlink()
+        laptop.open_labelled("shop", "Draw a chart")
+        await up.says("opened noor/shop#")
+
+    assert (laptop.folder / "made").exists()

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.errors import Misconfigured
 from bot.runner.agents.accepted_tests import add_accepted_commands, replace_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import load_accepted_tests
+from bot.runner.agents.profiles import load_accepted_tests, locate_unproven_commands
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 LINT = ProjectCommand(("npm", "run", "lint"), "web", (("CI", "true"),))
@@ -83,3 +83,13 @@ def test_command_that_could_not_be_loaded_again_is_refused(file, environment):
         add_accepted_commands("acme/app", RepositorySteps(test=(replace(LINT, folder="../up"),)), environment)
 
     assert not file.exists()
+
+
+def test_typed_command_is_a_proposal_only_if_it_is_exactly_what_the_agent_has_found(environment):
+    unproven = locate_unproven_commands(environment)
+    unproven.remember_found("acme/App", (LINT, replace(LINT, folder="api")))
+    typed = (LINT, replace(LINT, folder="api", variables=()), ProjectCommand(("make",)))
+
+    replace_accepted_commands("acme/app", RepositorySteps(test=typed), environment)
+
+    assert [unproven.has("acme/app", command) for command in typed] == [True, False, False]

@@ -103,6 +103,18 @@ async def test_no_option_accepts_a_models_commands(finder):
 
 
 @pytest.mark.long
+async def test_agents_commands_that_a_person_types_unchanged_and_that_fail_make_no_work_wait(finder):
+    finder.planner.script(ANSWER.replace("check.sh", "absent.sh"))
+    environment = finder.build_environment()
+    errors = (await ecos(environment, *ASK))[2]
+
+    _, output, _ = await ecos(environment, *shlex.split(errors.splitlines()[-1])[-9:])
+
+    assert ".githooks" in finder.planner.prompts[0]
+    assert "no work waits for them" in output
+
+
+@pytest.mark.long
 async def test_agent_learns_the_failure_and_accepted_commands_are_tried_on_the_base(finder):
     finder.planner.script(ANSWER)
     environment = finder.build_environment()

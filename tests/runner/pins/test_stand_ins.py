@@ -99,7 +99,7 @@ async def test_link_that_fails_uses_no_attempt_and_is_named(tmp_path):
         assert plan.read_prompts() == []
         brief = (await plan.run_command("brief")).replace("`", "")
         assert "a library cannot be linked into it with ls ../api/missing" in brief
-        assert "Fix the branch" not in brief
+        assert "may be at fault" not in brief
 
 
 async def test_private_dependency_is_not_served_to_a_public_repository_and_access_is_named(tmp_path):

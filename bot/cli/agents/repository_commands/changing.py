@@ -8,11 +8,11 @@ from functools import partial
 
 import click
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Outage, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
-from bot.cli.agents.repository_commands.printing import format_base_test
+from bot.cli.agents.repository_commands.naming import follow_renames_of_ledger
+from bot.cli.agents.repository_commands.trying import try_saved_commands
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.config.installation import is_in_agent_run
@@ -24,12 +24,7 @@ from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
-from bot.runner.testing.base_results import (
-    fetch_default_branch,
-    has_base_commands,
-    run_base_test,
-)
-from bot.runner_api.preflight import BaseTest, CommandSearch, SearchRequest
+from bot.runner_api.preflight import CommandSearch, SearchRequest
 from bot.runner_api.preflight_jobs import name_search
 from bot.system.terminal import format_command_line, has_terminal, shell_join
 
@@ -59,7 +54,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
         raise click.UsageError("give either --ask-agent, or your own commands with --setup and --test")
     if len(request.repositories) > 1:
         raise click.UsageError("name only one repository with --ask-agent, --setup or --test")
-    repository = request.repositories[0]
+    (repository,) = follow_renames_of_ledger(environment, request.repositories)
     profile = _choose_profile(environment, request.agent)
     if request.ask_agent:
         return _ask_agent(environment, repository, profile)
@@ -67,7 +62,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
     setup = _read_option(request.setup)
     is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}" if is_new else "These are the current commands.")
-    return _try_saved_commands(environment, profile.name, repository)
+    return int(try_saved_commands(environment, profile.name, [repository]))
 
 
 def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLaunchProfile | None) -> int:
@@ -105,7 +100,7 @@ def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLa
         )
     save_typed_commands(profile, repository, environment, setup=shown.setup, test=shown.test)
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
-    return _try_saved_commands(environment, profile.name, repository)
+    return int(try_saved_commands(environment, profile.name, [repository]))
 
 
 def _read_option(values: Sequence[str]) -> list[str] | None:
@@ -138,29 +133,3 @@ async def _find_commands(environment: Mapping[str, str], profile: str, repositor
         finally:
             with suppress(Outage):
                 await jobs.bot.call(SEARCH, SearchRequest("discard", profile, repository))
-
-
-def _try_saved_commands(environment: Mapping[str, str], profile_name: str, repository: str) -> int:
-    """Run the commands on the default branch and show the result. The exit code is 1 if that is a warning."""
-    if not profile_name:  # No code runs without a profile, which may have a wrapper.
-        print_safe_text("To try them on the default branch, repeat this with --agent PROFILE.")
-        return 0
-    try:
-        test = asyncio.run(_test_default_branch(environment, profile_name, repository))
-    except (Misconfigured, Outage, OSError) as error:
-        print_safe_text(f"They were not tried on the default branch: {error}")
-        return 0
-    if test is None:
-        return 0
-    print_safe_text("\n".join(format_base_test(test)))
-    return int(test.has_problem)
-
-
-async def _test_default_branch(environment: Mapping[str, str], profile_name: str, repository: str) -> BaseTest | None:
-    folder = locate_runner_folder(environment, None).create()
-    async with open_runner_parts(environment, load_local_profile(profile_name, folder, environment), folder) as parts:
-        if not has_base_commands(parts.profile, repository):
-            return None
-        base = await fetch_default_branch(parts, repository)
-        _tell(f"Trying them on {base.branch}. Ctrl-C ends that, and they stay saved.")
-        return await run_base_test(parts, base)

@@ -1,6 +1,6 @@
 """Formats the test of a default branch for the terminal."""
 
-from bot.preflight.texts import describe_base_test, describe_command_result
+from bot.preflight.texts import describe_base_test, describe_command_result, describe_other_clone
 from bot.runner_api.preflight import BaseTest, CommandOutcome
 from bot.system.terminal import substitute_program_name
 
@@ -18,5 +18,7 @@ def format_base_test(test: BaseTest) -> list[str]:
                 lines.append(f"    - and {unnamed_count} more")
         else:
             lines += (f"    | {line}" for line in result.output.splitlines()[-SHOWN_OUTPUT_LINES:])
+    if other_clone := describe_other_clone(test):
+        lines.append(f"Warning: {other_clone}")
     prefix = "Warning: " if test.has_problem else ""
     return [*lines, prefix + substitute_program_name(describe_base_test(test))]

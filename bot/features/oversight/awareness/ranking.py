@@ -256,6 +256,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["is_link"] = bool(attempt and attempt.set_up_fault and attempt.set_up_fault.is_link)
         values["name"] = str(audience.render_short_name(shown_by))
+        values["repository"] = str(audience.state.repositories[shown_by.repo].snapshot.name)
     if signal.rule is AwarenessRuleId.OLD_PIN:
         values |= build_old_pin_values(signal.item, audience)
     if signal.rule in ci_outages.CI_OUTAGE_RULES:

@@ -24,13 +24,13 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
 
 - Each run has a fresh checkout, with only the files that git tracks. It has no `node_modules`, `.venv`, `.env` or build
   output, and nothing that you did here by hand.
-- The `setup` commands run first, in order. **If one of them fails, nothing is tested, and all work waits.** So put
+- The `setup` commands run first, in order. **If one of them fails, work goes unchecked, or waits.** So put
   there only what the checks need, and what you have seen succeed.
 - Then each `test` command runs, even if an earlier one has failed. The exit code 0 means that it passes.
 - ecos compares the results with those of the default branch, test by test. **Tests that fail today are fine.** They
   hold nothing up, so do not deselect, skip or ignore them, and never hide an exit code.
 - A command that fails today without naming single tests checks nothing. Get it to start, or else leave it out. The
-  errors of `tsc` and mypy count as names. Those of a linter do not: limit it to the files or rules that pass today.
+  errors of `tsc` and mypy count as names. Those of a linter do not: leave it out if it fails as the project runs it.
 - **There is no shell.** A command is a program and its arguments, each as one string. `&&`, `|`, `>`, `*`, `$NAME`,
   `cd`, `source` and `NAME=value` mean nothing, and no environment is activated. Each command has a `folder`, and may
   have variables. A program with a slash in its name is found from that folder, and any other on the PATH.
@@ -40,9 +40,14 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
 
 ## What to do
 
-1. Read how the project checks itself: `.github/workflows/` and other CI files, `AGENTS.md`, `CLAUDE.md`,
-   `CONTRIBUTING.md`, the README, manifests and their scripts, task files such as `Makefile`, `justfile` and `tox.ini`,
-   and `.pre-commit-config.yaml`. They may be outdated, so believe only what you have run.
+1. Read how the project checks itself. These may be outdated, so believe only what you have run:
+   - `.github/workflows/` and other CI or pipeline files, even if they no longer run, and each script that they name;
+   - its hooks: `.githooks/`, `.husky/` and `.pre-commit-config.yaml`. A fresh checkout has nothing staged, so list the
+     check that a hook calls, in a form that reads all files;
+   - its own validators of documents, data and schemas, often in `scripts/` or `tools/`, named `validate`, `check` or
+     `verify`. In a repository of documents, these are the tests;
+   - `AGENTS.md`, `CLAUDE.md`, `CONTRIBUTING.md`, the README, manifests and their scripts, and task files such as
+     `Makefile`, `justfile`, `tox.ini` and `noxfile.py`.
 2. Look for all projects with `git ls-files`, also in subfolders such as `frontend`, `backend` or `packages/web`. Each
    needs its own commands, unless those of the root reach it. Leave out examples, templates and vendored code.
 3. Work out the set-up, with the programs that this machine has.
@@ -57,6 +62,9 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
      variables with dummy values. Generate code, and build packages that others import, if the checks need that.
 4. List the checks: all test suites, and the build, the type check, the lint and the format check, where the project
    has them.
+   - **Run each tool as the project does**: with the version, plugins and arguments that its lock file, `tox.ini`, task
+     files, hooks or workflows state. Prefer calling that task or hook to imitating it. Add no linter or formatter
+     that the project does not run.
    - Give each tool a command of its own. A script that chains several stops at the first old failure.
    - Let a test runner find all its tests, so that new ones count too. It must print the names of failing tests and its
      summary: no silent reporter, no stop at the first failure, and no threshold of coverage. If some of pytest's

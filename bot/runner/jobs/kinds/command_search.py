@@ -31,7 +31,11 @@ async def run_job(session: JobSession) -> None:
     """Report what the agent has found, or why it has found nothing. No command is saved. Raises Outage."""
     secrets = session.parts.gather_secrets()
     try:
-        found = await _find_commands(session, session.read_order(SearchOrder).repository)
+        repository = session.read_order(SearchOrder).repository
+        found = await _find_commands(session, repository)
+        session.parts.profile.unproven.remember_found(
+            repository, (*(found.steps.setup or ()), *(found.steps.test or ()))
+        )
         result = SearchResult(format_command_lines(found.steps, secrets), found.note)
     except (EcosError, OSError) as error:
         result = SearchResult(fault=secrets.mask(str(error)))

@@ -5,25 +5,29 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.basics.errors import Misconfigured
+from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import RepoName
 from bot.config.variables import get_data_dir
 from bot.github import reader
+from bot.github.files.git_objects import read_tree_entries
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
 from bot.preflight.rights import check_token_scopes
-from bot.preflight.time_limit import run_quick_check
+from bot.preflight.time_limit import QUICK_CHECK_SECONDS, run_quick_check
 from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
+from bot.runner.profiles.changes import reload_accepted_commands, report_notice
 from bot.runner.profiles.recorded import load_local_script, load_recorded_profile
+from bot.runner.profiles.renames import follow_renames_of_bot
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
@@ -31,6 +35,8 @@ from bot.runner_api.preflight import BaseTest, PlannedReviewer, PreflightFinding
 from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
+from bot.system.tasks import wait_for
+from bot.toolchains.file_checks.file_kinds import is_document
 
 MAX_PARALLEL_REPOSITORIES = 8
 _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", re.IGNORECASE)
@@ -46,10 +52,11 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
     """Check the runner's profile or, for the operator's machine, those that are likely to work."""
     is_operators_machine = parts.profile.name == MACHINE_PROFILE
     findings: list[PreflightFinding] = []
-    profiles = [parts.profile]
+    profiles = [parts.profile.with_accepted(await reload_accepted_commands(parts))]
     try:
         findings += _check_disks(parts.folder.root, *([get_data_dir(parts.settings)] if is_operators_machine else ()))
         if is_operators_machine:
+            await follow_renames_of_bot(parts.bot, parts.settings, partial(report_notice, parts))
             profiles = await asyncio.to_thread(_load_likely_profiles, parts, order)
     except Misconfigured as error:
         problem = Problem.NO_SCRIPT if isinstance(error, UnknownScript) else Problem.BROKEN_PROFILE
@@ -100,14 +107,16 @@ class _ProfileChecker:
     async def check_profile(self, parts: RunnerParts) -> list[PreflightFinding]:
         """Check the profile's commands and programs, and what the runner's token may do."""
         names = self._order.repositories
-        results = await asyncio.gather(
+        checks = asyncio.gather(
             asyncio.to_thread(_check_programs, parts),
             run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
             *(run_quick_check(name, self._check_repository(parts, name)) for name in names),
         )
+        lacks = asyncio.gather(*(_note_lack_of_tests(parts, name) for name in names if parts.profile.lacks_tests(name)))
+        results, untested = await asyncio.gather(checks, lacks)
         secrets = parts.gather_secrets()
         return [
-            *(PreflightFinding(Problem.NO_TESTS, name) for name in names if parts.profile.lacks_tests(name)),
+            *untested,
             *(replace(finding, detail=secrets.mask(finding.detail)) for finding in chain.from_iterable(results)),
         ]
 
@@ -130,6 +139,20 @@ class _ProfileChecker:
                 raise
             return [PreflightFinding(Problem.NO_PUSH, name, str(refusal))]
         return []
+
+
+async def _note_lack_of_tests(parts: RunnerParts, repository: str) -> PreflightFinding:
+    """Return the finding for a repository without a test command. If GitHub does not list its files, it has code."""
+    path = f"/repos/{repository}/git/trees/HEAD"
+    paths: list[str] = []
+    with suppress(Outage, TimeoutError):
+        outcome = await wait_for(
+            parts.pulls.github.send(Call(None, "GET", path, (("recursive", "1"),))), QUICK_CHECK_SECONDS
+        )
+        paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
+    # Hidden files and folders have the settings and hooks of tools, which no test is expected to cover.
+    has_only_documents = bool(paths) and all(is_document(path) or "/." in f"/{path}" for path in paths)
+    return PreflightFinding(Problem.NO_TESTS, repository, has_only_documents=has_only_documents)
 
 
 class _BranchCommit(GitHubShape):

@@ -1,14 +1,20 @@
 """Each command is shown with its result on the default branch."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
+from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import (
     describe_base_test,
     describe_command_outcome,
+    describe_finding,
+    describe_other_clone,
     describe_proposed_commands,
     describe_settings,
+    join_repeated_findings,
     summarize_base_test,
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -34,6 +40,10 @@ RED_LINT = CommandRun(LINT, "lint", False, detail="it exited with code 1", outpu
 def describe(run):
     profile = AgentLaunchProfile("kilo", setup=SETUP, test=TESTS)
     return describe_suite_run(BaseTest("kilo", "acme/api", "main"), run, profile, SecretScanner([KEY]))
+
+
+def render_in_proposal(test, language=Language.ENGLISH):
+    return render_preflight(Preflight(("acme/api",), base_tests=(test,)), language)
 
 
 def test_red_base_that_can_be_compared_is_no_warning():
@@ -68,7 +78,8 @@ def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it(
 
     assert summarize_base_test(stop) == describe_base_test(stop)
     assert summarize_base_test(advice) == (
-        "The test commands of acme/api do not check all its work. `ecos doctor` says why, and what to do."
+        "The test commands of acme/api do not check all its work. `ecos doctor` says why, "
+        "and `ecos run tests acme/api --ask-agent` lets your agent find others."
     )
 
 
@@ -108,6 +119,56 @@ def test_base_on_which_nothing_can_be_compared_is_a_warning_that_names_the_way_o
     assert test.has_problem
     assert [result.outcome for result in test.commands] == outcomes.split()
     assert "`ecos run tests acme/api --ask-agent`" in format_base_test(test)[-1]
+
+
+@pytest.mark.parametrize(
+    ("is_unproven", "words"), [(True, 'published as "not checked"'), (False, "its work will wait")]
+)
+def test_failing_command_stops_work_unless_it_is_a_proposal_that_never_worked(is_unproven, words):
+    test = describe(SuiteRun((CommandRun(PYTEST, "pytest", False, is_unproven=is_unproven),)))
+
+    assert (test.has_problem, test.stops_work) == (True, not is_unproven)
+    assert words in describe_base_test(test)
+    assert words in render_in_proposal(test)
+    for language in Language:
+        assert "`ecos run tests acme/api --ask-agent`" in describe_base_test(test, language)
+        assert "`ecos run tests acme/api --ask-agent`" in render_in_proposal(test, language)
+
+
+def test_failing_linter_and_unproven_set_up_are_no_warning_while_tests_can_be_compared():
+    set_up = CommandRun.from_unproven_set_up(SetUpFailure(SETUP[1], "npm ci", "it exited with code 1"))
+
+    test = describe(SuiteRun((set_up, OLD_FAILURES, replace(RED_LINT, is_lint=True))))
+
+    lines = format_base_test(test)
+    assert not test.has_problem
+    assert "  setup  npm ci: fails, and has never worked here, so the rest runs without it" in lines
+    assert lines[-1].endswith("only a note in its verdict: `npm ci`, `lint`.")
+    assert "⚠️" not in render_in_proposal(test)
+
+
+@pytest.mark.parametrize("language", Language)
+def test_files_that_read_another_clone_are_named_to_the_operator_and_not_on_github(language):
+    test = replace(describe(SuiteRun((OLD_FAILURES,))), tests_of_other_clone=("tests/test_payroll.py",))
+
+    assert "`tests/test_payroll.py`" in describe_other_clone(test, language)
+    assert format_base_test(test)[-2].startswith("Warning: Tests of acme/api have an absolute path")
+    assert "⚠️" in render_in_proposal(test, language)
+    assert "payroll" not in render_in_proposal(test, language)
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("count", [1, 5])
+def test_repositories_of_documents_get_a_note_and_no_warning(language, count):
+    names = tuple(f"acme/notes-{number}" for number in range(count))
+    findings = tuple(PreflightFinding(Problem.NO_TESTS, name, has_only_documents=True) for name in names)
+
+    (finding,) = join_repeated_findings(findings)
+    comment = render_preflight(Preflight(names, findings=findings), language)
+
+    assert finding.is_advice
+    assert "documents" in describe_finding(finding, language)
+    assert ("documents" in comment, "⚠️" in comment) == (True, False)
 
 
 def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):

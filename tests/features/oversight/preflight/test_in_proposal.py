@@ -105,7 +105,7 @@ def test_each_problem_has_its_own_sentence(language):
 
     sentences = [line for line in lines if line.startswith("- ") and line.endswith(".")]
     assert len(sentences) == len(Problem)
-    assert sum("⚠️" not in sentence for sentence in sentences) == sum(problem.is_advice for problem in Problem)
+    assert sum("⚠️" not in sentence for sentence in sentences) == sum(finding.is_advice for finding in findings)
 
 
 @pytest.mark.slow

@@ -21,7 +21,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
 from bot.record.action import Action, Aspect, RefreshItemAspect
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
@@ -65,6 +65,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
     if not _needs_comment(item, audience.state):
         return None
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
+    has_base_fault = run.attempts[-1].ending in BASE_FAULTS
     return str(
         TEXTS[audience.language].run(
             rows=[_render_attempt_row(attempt, audience, is_script=run.is_scripted) for attempt in run.attempts],
@@ -73,6 +74,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
             is_script=run.is_scripted,
+            waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
         )
     )
 

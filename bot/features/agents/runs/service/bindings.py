@@ -1,9 +1,13 @@
 """Names the handler of each operation that runners call."""
 
+from bot.api.caller import Caller
 from bot.api.operation import HandlerBinding, bind_handler
+from bot.features.agents.runs.repository_names import list_repository_names
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.tools.service import ClaimTools
+from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import operations
+from bot.runner_api.repository_names import RepositoryNames
 
 
 def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[HandlerBinding]:
@@ -16,6 +20,7 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.APPEND_TRANSCRIPT, runs.append_transcript),
         bind_handler(operations.END, runs.end_attempt),
         bind_handler(operations.BASE, runs.record_base_result),
+        bind_handler(operations.REPOSITORY_NAMES, _list_visible_names),
         bind_handler(operations.SIBLINGS, runs.list_sibling_repositories),
         bind_handler(operations.PRIVATE_DEPENDENCIES, runs.list_private_dependencies),
         bind_handler(operations.BEGIN_REVIEW, runs.begin_review),
@@ -25,3 +30,7 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.CONTEXT, claims.get_issue_context),
         bind_handler(operations.ASK, claims.holds.ask_question),
     ]
+
+
+async def _list_visible_names(caller: Caller, _: Nothing) -> RepositoryNames:
+    return list_repository_names(caller.state, caller.sees)

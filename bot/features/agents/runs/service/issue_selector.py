@@ -74,7 +74,9 @@ SKIP_REASON_TEXTS = {
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
 _ADVICE_BY_FAULT = {
     TurnCause.BACKOFF: "The next try is at {retry}; `ecos run resume {profile}` tries now.",
-    TurnCause.BASE: "The runner tests that branch again after each new commit. "
+    TurnCause.BASE: "The commands or the branch may be at fault. "
+    "`ecos run tests {repository} --ask-agent` lets the agent find commands that work. "
+    "The runner tests that branch again after each new commit or command. "
     "If an issue asks to fix the branch, start it with `ecos run ISSUE --agent {profile}`.",
 }
 """For each fault of a repository, the sentences that follow the numbers of issues in a message."""
@@ -271,6 +273,9 @@ class IssueSelector:
         reasons["on hold"] = on_hold
         placeholders = {"label": self._state.policy.agent_rules.runner_label, "profile": self.budget.profile}
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
+        waiting = (item.repo for item in reasons.get(SKIP_REASON_TEXTS[TurnCause.BASE], ()) if item.repo in caller.sees)
+        names = (str(self._state.repositories[repo].snapshot.name) for repo in waiting)
+        placeholders["repository"] = next(names, "OWNER/REPO")
         parts = [self._describe_issues(issues, text, placeholders) for text, issues in reasons.items() if issues]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if sorted_items.others and not self.plan:

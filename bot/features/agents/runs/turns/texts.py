@@ -40,6 +40,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         cause=turn.cause.value,
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
         name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
+        repository=str(audience.state.repositories[turn.item.repo].snapshot.name),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,

@@ -26,7 +26,7 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
     texts = TEXTS[language]
     names = preflight.repositories
     findings = join_repeated_findings(preflight.findings)
-    warnings = [_render_finding(finding, names, language) for finding in findings if not finding.problem.is_advice]
+    warnings = [_render_finding(finding, names, language) for finding in findings if not finding.is_advice]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
     results = list[Markdown]()
@@ -38,7 +38,9 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
                 has_uncovered=bool(test.uncovered_folders and test.can_be_compared),
             )
             (warnings if test.has_problem else results).append(sentence)
-    results += (_render_finding(finding, names, language) for finding in findings if finding.problem.is_advice)
+            if test.tests_of_other_clone:
+                warnings.append(texts.other_clone(repository=test.repository))
+    results += (_render_finding(finding, names, language) for finding in findings if finding.is_advice)
     warnings = [*dict.fromkeys(warnings)]
     note = texts.preflight(
         repositories=names,
@@ -53,9 +55,10 @@ def _render_finding(finding: PreflightFinding, repositories: tuple[str, ...], la
     if finding.problem in _GITHUB_PROBLEMS:
         quoted = PreflightFinding(finding.problem, f"`{finding.subject}`", finding.detail)
         return Markdown(describe_finding(quoted, language))
+    named = [name for name in finding.subject.split(", ") if name in repositories]
+    if finding.has_only_documents:
+        return TEXTS[language].only_documents(repositories=named)
     if finding.problem is Problem.NO_TESTS and "," in finding.subject:
-        return TEXTS[language].without_tests(
-            repositories=[name for name in finding.subject.split(", ") if name in repositories]
-        )
+        return TEXTS[language].without_tests(repositories=named)
     repository = finding.subject if finding.subject in repositories else ""
     return TEXTS[language].finding(problem=finding.problem.value, repository=repository)
