@@ -14,7 +14,7 @@ from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.github.port import GitHub
-from bot.runner.agents.launch import format_command
+from bot.runner.agents.launch import format_proposed_command
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
     load_accepted_tests,
@@ -116,7 +116,7 @@ def confirm_test_proposals(proposals: ProposedTests, environment: Mapping[str, s
     """Show the proposed commands, and save them if the user accepts. Return whether they were saved."""
     print_safe_text("These commands would test an agent's work before it is pushed. They run the repository's code.")
     rows = [
-        (f"  {name}", label, format_command(command))
+        (f"  {name}", label, format_proposed_command(command))
         for name, steps in proposals.steps.items()
         for label, commands in (("set-up", steps.setup), ("test", steps.test))
         for command in commands or ()

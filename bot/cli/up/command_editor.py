@@ -10,7 +10,7 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.terminal import Terminal
-from bot.runner.agents.launch import format_command
+from bot.runner.agents.launch import format_proposed_command
 from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
@@ -77,7 +77,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "Propos
 
 def _build_proposed_commands(terminal: Terminal, proposals: "ProposedTests") -> ProposedCommands:
     commands = {
-        name: "\n".join(map(format_command, (*(steps.setup or ()), *(steps.test or ()))))
+        name: "\n".join(map(format_proposed_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())
     }
     return ProposedCommands(

@@ -23,7 +23,7 @@ from bot.system.places import (
     is_powershell_script,
 )
 from bot.system.powershell import POWERSHELL_PROGRAMS, build_script_arguments
-from bot.system.terminal import shell_join
+from bot.system.terminal import shell_join, shell_quote
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.table import add_link_to_setup
@@ -89,6 +89,12 @@ def list_secret_values(
 def format_command(command: ProjectCommand) -> str:
     """Return ``command`` as one line for people, such as ``npm test (in frontend)``."""
     return shell_join(command.words) + (f" (in {command.folder})" if command.folder else "")
+
+
+def format_proposed_command(command: ProjectCommand) -> str:
+    """Return ``command`` with its variables, since a repository may have stated them. Each proposal has ``CI``."""
+    variables = "".join(f"{name}={shell_quote(value)} " for name, value in command.variables if name != "CI")
+    return variables + format_command(command)
 
 
 @dataclass(frozen=True)

@@ -27,8 +27,14 @@ _REPORT_OPTION = re.compile(r"--(?:cov|cov-(?:report|config|context|fail-under)|
 """The options of pytest that take a value, and only concern its reports. These would lie among the agent's work."""
 _IDLE_OPTION = re.compile(r"--(?:no-)?cov.*|--self-contained-html|-[qv]+|--verbose|--quiet|--color=.*")
 _UNSAFE_WORD = re.compile(rf"[{UNKNOWN}{{}}$\n]")
-_FOREIGN_VARIABLE = re.compile(r"PATH|CI|(?:COVERAGE|PIP|UV|VIRTUALENV|TOX|ECOS|GH|GITHUB)_.*|.*(?:TOKEN|\W).*|\d.*|")
-"""The variables that concern the tool or the machine, and not the tests."""
+_FOREIGN_VARIABLE = re.compile(
+    r"""PATH(?:EXT)? | CI | HOME | USERPROFILE | COMSPEC | SHELL | (?:BASH_)?ENV | NoDefaultCurrentDirectoryInExePath
+    | (?: COVERAGE | PIP | UV | VIRTUALENV | TOX | ECOS | GH | GITHUB | GIT(?!_AUTHOR_|_COMMITTER_) | SSH | XDG
+        | LD | DYLD | GCONV | GLIBC | DOCKER | COMPOSE | PODMAN | CONTAINERS? )_.*
+    | .*_PROXY | .*(?:TOKEN|\W).* | \d.* |""",
+    re.VERBOSE | re.IGNORECASE | re.ASCII,
+)
+"""The variables that concern the tool or the machine, and not the tests. A wrapper would get them outside its box."""
 
 
 @dataclass(frozen=True, slots=True)

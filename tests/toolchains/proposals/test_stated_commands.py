@@ -2,7 +2,9 @@
 
 import pytest
 
-from bot.runner.profiles.proposed_tests import describe_unrun_tests
+from bot.cli.agents.run_tests import confirm_test_proposals
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.profiles.proposed_tests import ProposedTests, describe_unrun_tests
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.proposals.selection import CommandList
 from tests.toolchains.proposals.harness import list_setup, list_tests, propose, select, write_package
@@ -185,3 +187,23 @@ def test_several_files_in_one_folder_are_named_by_that_folder():
     sentence = describe_unrun_tests("a/shop", ["a.bats", "old/test_a.py", "old/test_b.py"])
 
     assert sentence.startswith("a/shop has files of tests that no command runs: a.bats, 2 in old/.")
+
+
+@pytest.mark.parametrize(
+    "name", ["LD_PRELOAD", "BASH_ENV", "DOCKER_HOST", "GIT_CONFIG_PARAMETERS", "HOME", "https_proxy", "Path", "É"]
+)
+def test_repository_states_no_variable_that_steers_the_wrapper_or_git(name):
+    tox = f"[testenv]\ncommands = pytest\nsetenv =\n {name} = ./own\n GIT_AUTHOR_NAME = Ann"
+
+    (test,) = propose(SHOP | {"tox.ini": tox}).test
+
+    assert test.variables == (("GIT_AUTHOR_NAME", "Ann"), ("CI", "true"))
+
+
+def test_person_sees_the_variables_that_the_repository_states(tmp_path, capsys):
+    tox = "[testenv]\ncommands = pytest\nsetenv =\n PYTEST_PLUGINS = own"
+    steps = RepositorySteps(test=propose(SHOP | {"tox.ini": tox}).test)
+
+    confirm_test_proposals(ProposedTests({"acme/shop": steps}), {"XDG_CONFIG_HOME": str(tmp_path)})
+
+    assert "test  PYTEST_PLUGINS=own uv run " in capsys.readouterr().out
