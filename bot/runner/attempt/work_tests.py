@@ -245,7 +245,6 @@ class WorkTester:
 def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseComparison | None:
     """Return the bounded part of ``judgement`` that people see. ``start`` is the run before the work, if known."""
     old_failures = judgement.comparison.old_failures
-    unchecked = judgement.comparison.unchecked
     mended = compare_runs(start, judgement.run).mended if start else ()
     summary = BaseComparison(
         old_failures=old_failures[:MAX_PROOF_ROWS],
@@ -256,7 +255,7 @@ def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseC
         unchecked_commands=judgement.unchecked_commands,
         failed_commands=tuple(run.label for run in judgement.run.failed_commands[:MAX_PROOF_ROWS]),
         idle_commands=tuple(run.label for run in judgement.comparison.idle[:MAX_PROOF_ROWS]),
-        has_only_unproven_gaps=bool(unchecked) and all(run.is_unproven for run in unchecked),
+        has_only_unproven_gaps=judgement.has_only_unproven_gaps,
     )
     return None if summary == BaseComparison() else summary
 

@@ -129,7 +129,8 @@ class CommitTester:
             return SuiteRun(set_up_failure=error.failure)
         proven = (run.command for run in runs if run.is_unproven and run.checks_something)
         self.parts.profile.unproven.discard(target.base.repository, proven)
-        return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
+        inspected = await inspect_runs(job, self._get_clone(target).git, target.commit, runs)
+        return SuiteRun(inspected, lacks_links=set_up.lacks_links)
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
         commands = self.parts.profile.test_commands_for(target.base.repository) if self.with_tests else ()

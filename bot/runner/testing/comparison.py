@@ -65,6 +65,9 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
         if run.misses_stand_ins and run in idle_commands:
             idle.append(run)  # It counts once the pins have moved, which is tried before a merge.
             continue
+        if earlier is None and before.lacks_links:
+            unchecked.append(run)
+            continue
         if earlier is None or earlier.has_passed:
             new_failures.append(NewFailure(run, tuple(dict.fromkeys(run.report.failing))))
             continue

@@ -43,6 +43,12 @@ class Judgement:
         """The commands that have checked nothing, as the bot is told of them."""
         return tuple(run.label[:MAX_COMMAND_CHARS] for run in self.comparison.unchecked[:MAX_UNCHECKED_COMMANDS])
 
+    @property
+    def has_only_unproven_gaps(self) -> bool:
+        """Whether all that has checked nothing is a proposal that has never worked."""
+        unchecked = self.comparison.unchecked
+        return bool(unchecked) and all(run.is_unproven for run in unchecked) and not self.run.lacks_links
+
     def name_new_failures(self) -> list[str]:
         """List the tests that newly fail, and the failed commands that name none."""
         if self.run.set_up_failure:

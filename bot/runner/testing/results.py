@@ -84,6 +84,8 @@ class SuiteRun:
     set_up_failure: SetUpFailure | None = None
     unsteady: tuple[str, ...] = ()
     """The tests, or the commands that name none, which failed in one of two tries."""
+    lacks_links: bool = False
+    """Whether no test has run, since a set-up command that has never worked kept the stand-ins from being linked."""
 
     @property
     def failed_commands(self) -> list[CommandRun]:

@@ -5,10 +5,13 @@ from dataclasses import replace
 import pytest
 
 from bot.runner.testing.comparison import compare_runs
+from bot.runner.testing.judging import Judgement
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.numbered_tests import identify_numbered_tests
 from bot.toolchains.suites.change import CommitFiles
 from tests.runner.testing.harness import build_command_run, build_run
+
+WITHOUT_LINKS = replace(build_run(pip="! set-up unproven"), lacks_links=True)
 
 
 def list_labels(runs):
@@ -98,3 +101,15 @@ def test_example_keeps_its_identity_if_only_its_line_changes(name, after, new_li
 
     new_failures = [test for failure in comparison.new_failures for test in failure.tests]
     assert new_failures == [name.format(line) for line in new_lines]
+
+
+def test_moved_pins_are_not_blamed_for_tests_that_never_ran_with_the_stand_ins():
+    with_moved_pins = build_run(pip="! set-up unproven", test="! unproven")
+
+    assert compare_runs(WITHOUT_LINKS, with_moved_pins).new_failures == ()
+
+
+def test_tests_that_did_not_run_for_lack_of_links_are_a_gap_for_documents_too():
+    base = build_run(pip="! set-up unproven", own="+a")
+
+    assert not Judgement(WITHOUT_LINKS, compare_runs(base, WITHOUT_LINKS)).has_only_unproven_gaps
