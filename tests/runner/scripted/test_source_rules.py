@@ -9,7 +9,7 @@ import pytest
 
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.jobs.head_merger import HeadMerger
-from bot.runner.jobs.kinds import user_test
+from bot.runner.jobs.kinds import pin, user_test
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings
@@ -17,6 +17,7 @@ from bot.runner.pins import combination, source_check
 from bot.runner.pins.combination import CombinationBuilder
 from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.set_up import SetUpRun
 from bot.runner_api.merge_tests import UserTestJob
 from bot.runner_api.runs import SiblingRepository
@@ -28,6 +29,8 @@ from tests.runner.scripted.repository import HEAD, REMOTE, returning
 pytestmark = pytest.mark.anyio
 REFUSAL = SetUpFailure(ProjectCommand(("link",)), "link", "it failed", NAMESAKE_WARNING, is_link=True)
 OTHER_FAILURE = replace(REFUSAL, output="No solution")
+UNPROVEN = SetUpFailure(ProjectCommand(("install",)), "install", "it failed")
+FAILED_PROPOSAL = SuiteRun((CommandRun.from_unproven_set_up(UNPROVEN),))
 NO_SIBLINGS = Surroundings(files=ProjectFiles(), siblings=(), stand_ins=(), dependencies=None)
 
 
@@ -89,8 +92,8 @@ async def test_probe_moves_no_pin_that_would_lose_a_source(
 
 @pytest.mark.parametrize(
     ("failure", "outcome", "blames_source"),
-    [(REFUSAL, "failed", True), (OTHER_FAILURE, "failed", False), (None, "passed", False)],
-    ids=["namesake", "other", "none"],
+    [(REFUSAL, "failed", True), (OTHER_FAILURE, "failed", False), (None, "passed", False), (UNPROVEN, None, False)],
+    ids=["namesake", "other", "none", "unproven"],
 )
 async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
     tester, repository, monkeypatch, *, failure, outcome, blames_source
@@ -109,6 +112,7 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
     monkeypatch.setattr(user_test, "gather_surroundings", returning(surroundings))
     monkeypatch.setattr(user_test, "_surround_with_libraries", returning(surroundings))
     monkeypatch.setattr(user_test, "check_library_sources", returning(failure))
+    monkeypatch.setattr(user_test, "run_suite_on_base", returning(FAILED_PROPOSAL))
     job = UserTestJob(
         pull_request="acme/core#2",
         repository="acme/core",
@@ -120,7 +124,19 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
         has_unmoved_pins=False,
     )
 
+    if outcome is None:  # The library is not to blame for what fails without it too.
+        with pytest.raises(user_test._NotComparable):
+            await user_test._test_user(job, tester)
+        return
     report = await user_test._test_user(job, tester)
 
     assert (report.outcome, "user" in installed) == (outcome, failure is None)
     assert any("a source that the library names" in name for name in report.new_failures) == blames_source
+
+
+async def test_set_up_that_never_worked_does_not_stop_a_pin_which_the_build_needs(tester, monkeypatch):
+    monkeypatch.setattr(pin, "run_suite_on_base", returning(FAILED_PROPOSAL))
+    job_run = SimpleNamespace(_parts=tester.parts, _head=HEAD, _tester=tester)
+    failed_build = SetUpFailure(ProjectCommand(("build",)), "build", "it failed")
+
+    await pin._PinJobRun._raise_if_set_up_is_broken(job_run, failed_build, HEAD.commit)

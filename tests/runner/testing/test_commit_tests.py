@@ -99,6 +99,7 @@ async def test_nothing_is_linked_or_tested_after_an_unproven_installation_has_fa
     run = await build_tester(monkeypatch, tmp_path, endings, are_proposed=True, link=link).run(HEAD, SURROUNDINGS)
 
     assert [(row.command.words, row.has_passed) for row in run.commands] == [(("install",), False)]
+    assert run.lacks_links
     assert endings == {"partly": [], "link": ["exited"], "test": ["exited"]}
 
 

@@ -203,7 +203,7 @@ class _PinJobRun:
         """
         if commit == self._head.commit:
             base_run = await run_suite_on_base(self._parts, self._head.base, self._tester.log, with_tests=False)
-            is_broken = not base_run.has_passed
+            is_broken = base_run.set_up_failure is not None
         else:
             is_broken = is_install_command(failure.command.words)
         if is_broken or failure.unreadable:

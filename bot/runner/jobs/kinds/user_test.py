@@ -85,7 +85,9 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     base_run = judgement.base_run
     if judgement.run.set_up_failure:
         base_run = await run_suite_on_base(parts, base, tester.log, with_tests=False)
-    if base_run and base_run.set_up_failure:
+    # A proposal that has never worked is among the failed commands of the base.
+    fails_alike = failure and base_run and any(run.command == failure.command for run in base_run.failed_commands)
+    if fails_alike or (base_run and base_run.set_up_failure):
         raise _NotComparable("Its set-up fails without the change too.")
     failures = judgement.name_new_failures()
     return ReportUserTest(
