@@ -10,6 +10,7 @@ from bot.toolchains.python.environments import UNKNOWN, Environment
 NOX_FILE = "noxfile.py"
 _MAX_DEPTH = 4
 _MAX_WORDS = 100
+_REWRITING_OPTIONS = ("--fix", "--fix-only", "--write", "--write-changes", "--in-place")
 
 
 def read_nox_sessions(text: str) -> dict[str, Environment]:
@@ -49,9 +50,16 @@ def _read_session(
                 requirements += words
             elif name == "notify":
                 commands.append(("nox", "-s", *words[:1]))
+            elif name == "session":
+                required = (item.value for item in call.keywords if item.arg == "requires")
+                commands += (("nox", "-s", word) for value in required for word in _list_words(value, values))
             elif name in ("run", "run_always", "run_install") and words:
                 commands.append(words)
                 variables = _read_variables(call, values) | variables
+    # Such an option may get into a call in a way that is not followed here.
+    written = {node.value for function in reached for node in ast.walk(function) if isinstance(node, ast.Constant)}
+    if commands and (options := [option for option in _REWRITING_OPTIONS if option in written]):
+        commands.append((*commands[-1], *options))
     return Environment(tuple(commands), tuple(requirements), variables=variables)
 
 

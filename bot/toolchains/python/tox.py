@@ -91,6 +91,8 @@ def _read_ini_environment(sections: Table, name: str, title: str) -> Environment
         return [line.strip() for line in _substitute(text, read_setting).splitlines() if line.strip()]
 
     lines = [line.lstrip("-! ") for key in _COMMAND_KEYS for line in list_lines(key)]
+    if list_lines("base") not in ([], ["testenv"]):  # What it inherits from there is not read.
+        lines.append(UNKNOWN)
     commands = (tuple(word for word in split_words(line) if word != "[]") for line in lines)
     assignments = (line.partition("=") for line in list_lines("set_env", "setenv"))
     return Environment(

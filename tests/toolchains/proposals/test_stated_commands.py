@@ -207,3 +207,18 @@ def test_person_sees_the_variables_that_the_repository_states(tmp_path, capsys):
     confirm_test_proposals(ProposedTests({"acme/shop": steps}), {"XDG_CONFIG_HOME": str(tmp_path)})
 
     assert "test  PYTEST_PLUGINS=own uv run " in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    "texts",
+    [
+        write_session("lint", "'ruff', 'check', *(['--fix'] if LOCAL else [])"),
+        {"noxfile.py": "@session\ndef lint(s):\n    a = ['ruff', 'check']\n    a += ['--fix']\n    s.run(*a)"},
+        {"noxfile.py": "@session\ndef a(s): s.run('black')\n@session(requires=['a'])\ndef lint(s): s.run('mypy')"},
+        {"tox.ini": "[a]\ncommands = black .\n[testenv]\ncommands = flake8\n[testenv:lint]\nbase = a"},
+        write_hooks("{id: codespell}") | {"pyproject.toml": PROJECT + "[tool.codespell]\nwrite-changes = true"},
+    ],
+    ids=["condition", "added", "requires", "base", "settings"],
+)
+def test_linter_that_rewrites_files_by_a_detour_is_not_proposed(texts):
+    assert list_tests(SHOP | texts) == [PYTHON + "pytest -q"]
