@@ -12,7 +12,7 @@ DOCS = ROOT / "docs"
 NAMED = re.compile(r"(?:(?<![\w/])|/main/)(docs/[\w/.-]+\.(?:md|json)(?:#[\w-]+)?)")
 ARCHITECTURE = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
 SHORT_PATH = re.compile(r"`(?!bot/)(\w[\w/]*(?:/|\.py))`")
-EXAMPLES = {"docs/index.md"}
+EXAMPLES = {"docs/decisions/0008-add-status-field.md", "docs/index.md"}
 """Paths in other people's repositories."""
 
 

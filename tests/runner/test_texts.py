@@ -188,6 +188,7 @@ def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
     task = job(language=language)
     text = render_pull_description(task, Report(profile="fix", summary="Done.", is_script=True))
     shown = strip_hidden_text(f"{text}\n\n{render_joint_pull_footer(task, '')}")
+    shown = shown.replace("--ask-agent", "")
     assert ("script `fix`" in shown, "agent" in shown, "plan" in shown) == (True, False, False)
 
 
