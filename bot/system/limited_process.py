@@ -18,7 +18,7 @@ _COMMAND = (sys.executable, "-P", "-m", limited_program.__name__)
 
 
 class LimitExceeded(Exception):
-    """A call took too long, or its process has died."""
+    """A call took too long, or its process has died or could not start."""
 
 
 class LimitedProcess:
@@ -31,7 +31,7 @@ class LimitedProcess:
     async def call(
         self, function: Callable[Arguments, Result], *arguments: Arguments.args, **keywords: Arguments.kwargs
     ) -> Result:
-        """Return the result of ``function``, which a module must define. Raises LimitExceeded and OSError."""
+        """Return the result of ``function``, which a module must define. Raises LimitExceeded."""
         child = self._child or await self._start()
         try:
             async with asyncio.timeout(self._seconds_per_call):
@@ -49,10 +49,11 @@ class LimitedProcess:
             await child.stop()
 
     async def _start(self) -> ChildProcess:
-        self._child = await ChildProcess(_COMMAND, errors=DEVNULL).start()
         try:
+            self._child = await ChildProcess(_COMMAND, errors=DEVNULL).start()
             async with asyncio.timeout(_START_SECONDS):
                 await self._child.stdout.readuntil(limited_program.READY)
-        except (TimeoutError, asyncio.IncompleteReadError):
-            raise OSError(f"{sys.executable} could not start {limited_program.__name__}: install ecos again") from None
+        except (OSError, asyncio.IncompleteReadError):  # A time-out is an OSError too.
+            await self.aclose()
+            raise LimitExceeded from None
         return self._child

@@ -33,3 +33,11 @@ async def test_call_that_takes_too_much_memory_is_ended() -> None:
     async with aclosing(LimitedProcess(600)) as process:
         with pytest.raises(LimitExceeded):
             await process.call(bytearray, MAX_MEMORY_BYTES)
+
+
+@pytest.mark.parametrize("command", [("no-such-python",), (sys.executable, "-c", "")])
+async def test_call_whose_process_cannot_start_fails_like_one_past_a_limit(monkeypatch, command) -> None:
+    monkeypatch.setattr("bot.system.limited_process._COMMAND", command)
+
+    with pytest.raises(LimitExceeded):
+        await LimitedProcess(60).call(len, "")

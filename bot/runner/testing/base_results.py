@@ -97,7 +97,10 @@ def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfil
     set_up_commands = profile.setup_commands_for(test.repository)
     set_up = _describe_set_up(run, set_up_commands, secrets)
     for position, command in enumerate(set_up_commands):
-        set_up[position] = described.get((command, True), set_up[position])
+        if (command, True) in described:
+            set_up[position] = described[command, True]
+        elif not run.has_passed and profile.is_unproven(test.repository, command):  # It has not passed, or not run.
+            set_up[position] = _describe_unrun(command, secrets, is_set_up=True)
     test = replace(
         test,
         commands=(*set_up, *tests),

@@ -12,7 +12,7 @@ from bot.runner.testing.other_clones import has_path_through_folder
         r'ROOT = "C:\\Users\\Zoé Roy\\Harbour"',
         r"$root = 'd:/harbour/'",
         r'open("\\\\nas\\code\\harbour\\x")',
-        'Path("/home/me/code/harbour") / "x"',
+        'Path("/{}/me/code/harbour") / "x"'.format("home"),
         "cd /mnt/c/dev/harbour && make",
         'load("file:///C:/dev/harbour/x.json")',
         'load("file:///Users/me/harbour/x.json")',
