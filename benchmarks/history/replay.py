@@ -54,11 +54,12 @@ async def replay_cases(
     async with run_lab(folder / "lab", story, Variant(timeouts=ReplicaTimeouts())) as lab:
         lab.person.merges = False
         lab.timeout = 3 * COMMAND_SECONDS
-        _write_profile(lab, patches)
         for case in cases:
             await lab.push_as_person(case.name, scratch, *starts[case].refspecs)
         await lab.stage.rest()
         proposal = await _run_command(lab, "run", "tests", *(f"{OWNER}/{case.name}" for case in cases), "--accept")
+        # Without a profile so far, the commands are tried at their first use. That saves a run on most bases.
+        _write_profile(lab, patches)
         async with lab.runner(**_build_variables(lab)) as runner:
             for case in cases:
                 row = await _replay_case(lab, runner, case, starts[case].title)
@@ -102,7 +103,7 @@ def _write_profile(lab: Lab, patches: Path) -> None:
         "environment": _ONLY_REGISTRIES | {"npm_config_prefer_offline": "true"},
     }
     file = lab.folder / "config/ecos/profiles.yml"
-    file.parent.mkdir(parents=True)
+    file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(json.dumps(lab.profiles), "utf-8")
 
 
