@@ -191,6 +191,11 @@ class CommandResult:
     is_idle: bool = False
     """Whether its failure is a mere note, since tests or a build check the work."""
 
+    @property
+    def fails_as_a_whole(self) -> bool:
+        has_only_failures = self.outcome is CommandOutcome.OLD_FAILURES and not self.passed_count
+        return has_only_failures or self.outcome is CommandOutcome.CHECKS_NOTHING
+
 
 @dataclass(frozen=True, slots=True)
 class BaseTest:
@@ -218,8 +223,8 @@ class BaseTest:
 
     @property
     def unchecked_commands(self) -> list[CommandResult]:
-        """The commands that fail without naming a test, so that they will check no work."""
-        return [row for row in self.commands if row.outcome is CommandOutcome.CHECKS_NOTHING and not row.is_idle]
+        """The commands that fail without any test that passes, so that work will be "not checked"."""
+        return [row for row in self.commands if row.fails_as_a_whole and not row.is_idle]
 
     @property
     def stops_work(self) -> bool:

@@ -85,7 +85,10 @@ def propose_tests(
         if result.commands.test:
             proposals.steps[name] = RepositorySteps(result.commands.setup or None, result.commands.test)
         elif known[repository].test:
-            proposals.settled[name] = f"{name} has a test command already, and ecos finds no other: change it in {file}"
+            proposals.settled[name] = (
+                f"{name} has a test command already, and ecos finds no other: change it in {file}, "
+                "or let your agent find others with --ask-agent"
+            )
         else:
             proposals.unfitting.append(name)
         proposals.notes += _describe_limits(name, result, profiles)

@@ -135,7 +135,7 @@ def _describe_run(run: CommandRun, secrets: SecretScanner, *, is_idle: bool) -> 
     result = replace(
         _describe_unrun(run.command, secrets, is_set_up=run.is_set_up),
         passed_count=run.report.passed_count,
-        is_idle=is_idle and not run.names_its_failures,
+        is_idle=is_idle,
     )
     if run.has_passed and run.checks_something:
         return replace(result, outcome=CommandOutcome.PASSES)

@@ -72,6 +72,16 @@ def test_errors_of_a_type_checker_are_not_counted_or_named_as_tests():
     assert "test" not in describe_new_failures([NewFailure(run, report.failing)])
 
 
+def test_tests_that_cannot_even_load_are_a_warning_and_no_harmless_old_failures():
+    report = RunReport(RunCounts(failed=1), ("tests/test_sum.py",), has_names=True)
+
+    test = describe(SuiteRun((CommandRun(LINT, "pytest", False, report),)))
+
+    assert (test.has_problem, test.stops_work) == (True, False)
+    assert "--ask-agent" in describe_base_test(test)
+    assert "hold nothing up" not in describe_base_test(test)
+
+
 def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it():
     stop = describe(SuiteRun((RED_LINT,)))
     advice = describe(SuiteRun((RED_LINT, CommandRun(BUILD, "build", True))))
