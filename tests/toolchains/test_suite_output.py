@@ -15,6 +15,7 @@ FAILING = {
     "jest": ("a.test.js \u203a cart \u203a total",),
     "vitest": ("a.test.js > cart > total",),
     "mocha": ("cart total",),
+    "ava": ("cart total",),
     "go": ("cart.TestTotal",),
     "cargo": ("total",),
 }
@@ -31,6 +32,15 @@ def test_recorded_output_gives_counts_and_names_with_either_line_end(program: st
     for text in (output, output.replace("\n", "\r\n")):
         report = tidy_names(read_test_output(text), "", str)
         assert (report.counts, report.failing, report.has_names) == (COUNTS, FAILING[program], True)
+
+
+def test_ava_names_a_test_alike_once_there_is_a_second_file_and_names_a_file_that_cannot_load() -> None:
+    output = read_recording("ava").replace("cart total", "a \u203a cart total")
+    output = f"  \u2718 b.test.js exited with a non-zero exit code: 1\n{output}  1 uncaught exception\n"
+
+    report = read_test_output(output)
+
+    assert (report.failing, report.has_names) == (("b.test.js", "cart total"), True)
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ from functools import partial
 from itertools import pairwise
 from typing import BinaryIO
 
+from bot.toolchains.node.ava_output import read_ava_output
 from bot.toolchains.node.runner_output import NODE_RUN_END, read_node_output
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import add_options
@@ -215,6 +216,7 @@ READERS = {
         ),
     ),
     "mocha": OutputReader(_read_mocha_output, ask_for_names=lambda arguments, _: add_options(arguments, "--no-bail")),
+    "ava": OutputReader(read_ava_output, needs_whole_output=True),
     # Its text names each test, while its JUnit XML may leave out a file that cannot load.
     "bun": OutputReader(
         _read_bun_output,
