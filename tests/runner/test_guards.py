@@ -249,9 +249,9 @@ async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(ma
     parts = replace(machine.parts, report=events.append)
     runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(daily_dollars=2)))
     running = asyncio.create_task(runner.run())
-    await asyncio.sleep(0)
+    await machine.lab.until(lambda: events)
     await cancel_and_wait(running)
-    assert ["--minutes" in event.detail for event in events] == [True]
+    assert "--minutes" in events[0].detail
 
 
 async def test_attempt_without_money_starts_no_agent(machine: RunnerMachine) -> None:

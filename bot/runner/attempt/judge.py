@@ -10,7 +10,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.reviewing.mending import MendingRound
-from bot.runner.attempt.reviewing.reviewer import WorkReviewer
+from bot.runner.attempt.reviewing.reviewer import MAX_REVIEWS, WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
 from bot.runner.folder import Stage
 from bot.runner.git.changes import CheckedChanges
@@ -80,6 +80,8 @@ class WorkJudge:
         if collected:
             self._branch_lock.note_end_of_agent()
         tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
+        if self._parts.profile.reviewer_profile:
+            tries = max(tries, MAX_REVIEWS + 1)  # The last try needs no review, in which the branch could move again.
         try:
             while tries + self._round.count * MENDING_TRIES > 0:
                 tries -= 1

@@ -1,10 +1,13 @@
 """What is published, and with which verdict, where no command can check the work. Git and the programs are real."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.findings.kinds import FindingKind
+from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.unproven_commands import UnprovenCommands
+from bot.runner.agents.profiles import load_accepted_tests, locate_unproven_commands
 from bot.toolchains.project_command import place_in_root
 from tests.runner.earlier_tests.harness import push_to_base, read_first_finding, read_last_proof, script_agent
 
@@ -39,9 +42,10 @@ async def test_broken_document_is_worth_a_look_until_a_repair_mends_it(machine, 
 
 async def test_proposal_that_never_works_lets_code_be_published_as_not_checked(machine, tmp_path):
     steps = RepositorySteps(place_in_root(("sh", "-c", "exit 1")), place_in_root(("no-such-test-program",)))
-    unproven = UnprovenCommands(tmp_path / "unproven")
-    unproven.add("shop/api", (*steps.setup, *steps.test))
-    machine.configure(accepted={"shop/api": steps}, unproven=unproven)
+    settings = dict.fromkeys(("XDG_CONFIG_HOME", "APPDATA"), str(tmp_path))
+    add_accepted_commands("shop/api", steps, settings)
+    machine.parts = replace(machine.parts, settings=settings)
+    machine.configure(accepted=load_accepted_tests(settings), unproven=locate_unproven_commands(settings))
 
     assert await machine.run_once(script_agent({"shop.py": "price = 1\n"}), NO_COMMAND) == ["pull-request"]
 

@@ -104,7 +104,7 @@ def test_missing_runner_is_told_once_it_lasts_and_again_after_it_was_back():
     assert read_mentions(harness) == []
     harness.wait(HOUR)
     (text,) = read_mentions(harness)
-    assert "operator" in text
+    assert "whoever runs ecos" in text
 
     job = harness.job()
     harness.wait(2 * FAULT_MEMORY)
@@ -163,7 +163,7 @@ def test_turn_in_a_thread_names_a_terminal_only_for_the_operator():
     harness = RunHarness()
     issue = harness.get_item_id(harness.issue)
     audience = replace(view(harness), where=harness.state.repositories[issue.repo].snapshot)
-    for language, operator in ((Language.ENGLISH, "operator"), (Language.FRENCH, "opérateur")):
+    for language, operator in ((Language.ENGLISH, "whoever runs ecos"), (Language.FRENCH, "qui fait tourner ecos")):
         for cause in TurnCause:
             text = render_turn(Turn(issue, cause, profile=PROFILE), audience, language)
             assert "`ecos " not in text or operator in text

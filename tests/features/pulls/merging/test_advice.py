@@ -126,7 +126,7 @@ def test_terminal_names_a_conflict_and_suggests_no_option_in_vain(monkeypatch, c
     for item in (THIRD, desk.plan):
         assert main(("merge", item), {}) != 0
         output = "".join(capfd.readouterr())
-        assert "has a conflict with its base. Resolve it." in output
+        assert "has a conflict with its base branch. Resolve it." in output
         assert "--yes" not in output
         assert "pull request of" not in output
 
