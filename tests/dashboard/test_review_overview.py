@@ -60,9 +60,9 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
 
 
 @pytest.mark.long
-def test_objection_of_a_model_leaves_the_answer_and_a_merged_plan_says_so():
+def test_objection_of_a_model_only_warns_and_a_merged_plan_says_so():
     night = play_night([Work("Export", findings=(STUB,))])
-    assert read_outlook(night)["answer"] == "yes"
+    assert read_outlook(night)["answer"] == "with-warnings"
 
     night.comment_and_settle("anna", night.plan, "/ecos merge")
     night.settle()
@@ -86,7 +86,7 @@ def test_answer_follows_the_checks_and_the_request():
     assert desk.list_stages()[0] == "checks-failed"
     desk.end_status(FIRST)
     desk.settle()
-    assert read_outlook(desk)["answer"] == "stopped"
+    assert read_outlook(desk)["answer"] == "yes", "the stop has gone with its cause"
 
 
 @pytest.mark.long

@@ -184,12 +184,12 @@ class Night(JointHarness):
             self.limit(open_pull_requests=100)
         elif "Free some space" in text:
             self.is_disk_full = False
+        elif "remove the assignment" in text:
+            self.act_and_settle(acts.Unassign, "anna", item, "anna")
         elif f"ecos release '{item}'" in text or "`/ecos release`" in text:
             self.run_terminal_command("release", item)
         elif "has a question" in text:
             self.comment_and_settle("anna", item, "Go on, with kilograms.")
-        elif "remove the assignment" in text:
-            self.act_and_settle(acts.Unassign, "anna", item, "anna")
         elif f"has the label `{HOLD_LABEL}`" in text:
             self.act_and_settle(acts.RemoveLabel, "anna", item, HOLD_LABEL)
         elif "needs a skill" in text:
