@@ -64,8 +64,9 @@ def test_objection_of_a_model_only_warns_and_a_merged_plan_says_so():
     night = play_night([Work("Export", findings=(STUB,))])
     assert read_outlook(night)["answer"] == "with-warnings"
 
-    night.comment_and_settle("anna", night.plan, "/ecos merge")
-    night.settle()
+    for _ in range(2):  # A warning that no comment has shown needs a second request.
+        night.comment_and_settle("anna", night.plan, "/ecos merge")
+        night.settle()
 
     for login in ("anna", "rita"):
         screen = read_first_screen(night, login)

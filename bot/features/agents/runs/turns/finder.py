@@ -135,7 +135,7 @@ class TurnFinder:
         if run and run.is_running:
             return Turn(item, TurnCause.RUNNING, profile=run.attempts[-1].profile)
         reasons = self.work.explain_status(item).reasons
-        if not reasons and item in SPLITS.of(self._state) and item in self.items_being_filed:
+        if not reasons and self._is_being_split(item):
             return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
         joint_plan = self.joint_runs.find_plan(item)
         if not reasons or (joint_plan and can_begin_in_joint_run(item, joint_plan, self.work)):
@@ -207,6 +207,14 @@ class TurnFinder:
             if split.underway or (has_unread_issue and self.work.now - split.at < TIME_TO_READ):
                 items |= {plan, *issues}
         return items
+
+    def _is_being_split(self, plan: IssueId) -> bool:
+        """Return whether ecos files the issues of ``plan``, or may have yet to read their links."""
+        split = SPLITS.of(self._state).get(plan)
+        if split is None:
+            return False
+        has_new_issues = any(part.item for part in split.parts) and self.work.now - split.at < TIME_TO_READ
+        return has_new_issues or plan in self.items_being_filed
 
     def _find_plan_turn(self, plan: IssueId) -> Turn:
         """Return the turn at a plan that has no open part."""
