@@ -252,6 +252,7 @@ async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(ma
     await machine.lab.until(lambda: events)
     await cancel_and_wait(running)
     assert "--minutes" in events[0].detail
+    assert sum("--minutes" in event.detail for event in events) == 1
 
 
 async def test_attempt_without_money_starts_no_agent(machine: RunnerMachine) -> None:
