@@ -62,7 +62,7 @@ class CommitTester:
         failed one run again too, since it may need what they build.
         """
         commands = self._list_test_commands(target)
-        if first.failed_commands and first.is_set_up:
+        if first.failed_commands and first.has_set_up_worked:
             last_failed = first.failed_commands[-1].command
             commands = commands[: commands.index(last_failed) + 1]
         add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")

@@ -33,7 +33,7 @@ class Comparison:
     idle: tuple[CommandRun, ...] = ()
     """The linters and unproven set-up commands whose failure says nothing, while tests or a build are compared."""
     is_possible: bool = True
-    """False if nothing at all could be compared, and a command that has failed is no unproven proposal."""
+    """False if nothing at all could be compared, unless only unproven proposals have failed."""
 
     @property
     def is_acceptable(self) -> bool:
@@ -74,8 +74,8 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
         if failure := _find_new_failure(earlier, run):
             new_failures.append(failure)
         elif run in idle_commands and earlier.is_lint == run.is_lint:
-            # The errors of a type checker that names them are old failures.
-            idle += [] if run.names_its_failures else [run]
+            if not run.names_its_failures:  # The errors that a type checker names count as old failures instead.
+                idle.append(run)
         elif not (earlier.names_its_failures and run.checks_something):
             unchecked.append(run)
         elif run.hides_later_steps:

@@ -55,7 +55,7 @@ class ResultFile:
         """
         with suppress(OSError, UnicodeEncodeError):
             remove_file(self.path)
-            if not (run.is_complete and run.is_set_up):
+            if not (run.is_complete and run.has_set_up_worked):
                 return
             commands = tuple(replace(command, output=command.output[-TAIL_CHARACTERS:]) for command in run.commands)
             content = msgspec.json.encode(RememberedRun(replace(run, commands=commands), started_at))

@@ -101,7 +101,7 @@ class SuiteRun:
         return not (self.set_up_failure or any(run.is_timed_out for run in self.commands))
 
     @property
-    def is_set_up(self) -> bool:
+    def has_set_up_worked(self) -> bool:
         """Whether each set-up command has worked."""
         return not (self.set_up_failure or any(run.is_set_up for run in self.commands))
 

@@ -11,9 +11,9 @@ def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
 
     ``second`` may lack the commands after the last that failed in ``first``.
     """
-    if not first.is_set_up:
+    if not first.has_set_up_worked:
         return second
-    if not second.is_set_up:
+    if not second.has_set_up_worked:
         return first
     repeated = {run.command: run for run in second.commands}
     commands = []
