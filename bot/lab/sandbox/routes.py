@@ -49,7 +49,8 @@ _PULLS_WRITE: Need = (("pull_requests", "write"),)
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """``{name}`` in a path stands for one segment, ``{path}`` and ``{basehead}`` for all that follows.
+    """``{name}`` in a path stands for one segment, ``{path}`` and ``{basehead}`` for all that follows. What may name
+    a branch may have slashes, so the first route that matches counts.
 
     ``creates``: counts as content for the secondary limits, as does removing a relation. ``act``: what a person needs
     the right for. ``takes``: the names of the query of a GET, or else of the body.
@@ -242,8 +243,8 @@ ROUTES = (
     Route("GET", _JOB, actions.show_job, _ACTIONS),
     Route("GET", _JOB + "/logs", actions.redirect_to_log, _ACTIONS),
     Route("GET", _R + "/rules/branches/{branch}", pulls.list_rules),
-    Route("GET", _R + "/branches/{branch}", pulls.show_branch, _FILES),
     Route("GET", _R + "/branches/{branch}/protection", pulls.show_protection, _ADMINISTRATION),
+    Route("GET", _R + "/branches/{branch}", pulls.show_branch, _FILES),
     Route("GET", _P + "/files", pulls.list_files, _PULLS),
     Route("GET", _R + "/commits/{sha}/pulls", pulls.list_of_commit, _PULLS),
     Route("GET", _P + "/reviews", comments.list_reviews, _PULLS),
@@ -269,7 +270,8 @@ ROUTES = (
 def _pattern(path: str) -> re.Pattern[str]:
     numbers = re.sub(r"\{(\w+_(?:number|id))\}", r"(?P<\1>[0-9]{1,18})", path)
     with_path = re.sub(r"\{(path|basehead)\}", r"(?P<\1>.*)", numbers)
-    return re.compile(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]+)", with_path))
+    with_branch = re.sub(r"\{(branch|ref|sha)\}", r"(?P<\1>.+)", with_path)
+    return re.compile(re.sub(r"\{(\w+)\}", r"(?P<\1>[^/]+)", with_branch))
 
 
 _COMPILED = tuple((route, _pattern(route.path)) for route in ROUTES)

@@ -95,3 +95,13 @@ def test_merge_needs_the_scope_workflow_only_to_write_a_workflow(world, scopes, 
     world.act(acts.WriteFile("anna", WAZAA, ".github/workflows/tests.yml", "on: push"), START)
     world.act(acts.OpenPull("anna", WAZAA, "A change", number=900, files=files), START)
     assert person(world, "anna").status("PUT", f"/repos/{WAZAA}/pulls/900/merge", {}) == status
+
+
+@pytest.mark.parametrize(
+    "path",
+    ["branches/{}", "rules/branches/{}", "git/trees/{}"]
+    + [f"commits/{{}}/{part}" for part in ("check-runs", "status", "statuses", "pulls")],
+)
+def test_branch_with_a_slash_is_found_in_each_route(world, path):
+    world.act(acts.OpenPull("anna", WAZAA, "A change", number=900, files={"a.py": "1"}, head="fix/tax/rates"), START)
+    assert person(world, "anna").status("GET", f"/repos/{WAZAA}/{path.format('fix/tax/rates')}") == 200
