@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language
 from bot.findings.judged_commit import JudgedCommit
-from bot.findings.of_commits import list_test_findings
+from bot.findings.of_commits import list_test_findings, needs_no_tests
 from bot.findings.wording import SHORT_COMMIT_CHARS, TEXTS
 from bot.record.proof import MAX_COMMAND_CHARS
 
@@ -30,11 +30,13 @@ def word_command_results(
     limitation = word_test_limitation(commits, language)
     results = []
     if passed:
-        words = say.commands_passed(commit=commit, limitation=limitation)
+        words = say.commands_passed(commit=commit, limitation=limitation, has_tests=commits[-1].passed_count > 0)
         results.append(CommandResults(str(words), tuple(passed), is_green=not limitation))
     if with_old_failures:
         words = say.commands_with_old_failures(commit=commit, limitation="" if passed else limitation)
         results.append(CommandResults(str(words), tuple(with_old_failures)))
+    if not results and (files := commits[-1].files) and needs_no_tests(commits):
+        return [CommandResults(str(say.needs_no_test(commit=commit, count=files.checked_count)))]
     return results or [CommandResults(str(say.nothing_passed()))]
 
 

@@ -26,6 +26,11 @@ class JudgedCommit:
         return self.proof.earlier_tests if self.proof else None
 
     @property
+    def passed_count(self) -> int:
+        """How many tests are known to have passed on it. A build or a linter has none."""
+        return self.check.after.passed if self.check and self.check.after else 0
+
+    @property
     def files(self) -> FileCheck | None:
         return self.proof.files if self.proof else None
 

@@ -35,7 +35,7 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
         findings.append(Finding(FindingKind.DOCUMENTS_HOLD))
     elif not findings:
         with_old_failures = commits[-1] if commits[-1].comparison.old_failures else None
-        findings.append(Finding(FindingKind.TESTS_HOLD, commit=with_old_failures))
+        findings.append(Finding(FindingKind.TESTS_HOLD, commit=with_old_failures, name_count=commits[-1].passed_count))
     findings += _list_comparison_findings(commits)
     findings += _list_completion_findings(commits)
     findings += _list_review_findings(commits)
@@ -84,6 +84,12 @@ def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
     if last.proof and last.proof.ignores_failures:
         findings.append(Finding(FindingKind.FAILURES_IGNORED, commit=last))
     return findings
+
+
+def needs_no_tests(commits: Sequence[JudgedCommit]) -> bool:
+    """Return whether ``commits`` change only documents, and lack only tests that the repository has never had."""
+    findings = list_test_findings(commits)
+    return bool(commits and findings) and all(_is_needless_for_documents(finding, commits) for finding in findings)
 
 
 def list_answers(review: ModelReview, status: CriterionStatus) -> list[CriterionAnswer]:

@@ -45,7 +45,7 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
     assert printed.startswith(f"\nWorth a look:\n  {second} ")
-    assert printed.count("Tests passed: `make`\n") == page.count("✓ Tests passed") == 1
+    assert printed.count("Commands passed: `make`\n") == page.count("✓ Commands passed") == 1
     assert page.index("test_vat") < page.index("What Merge will do")
     assert "`test_shop.py`" in printed
     assert night.read_review().verdicts[0].item.name == second
@@ -74,7 +74,7 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
         assert all(words in shown for words in ("test_vat", "test_tax", "test_clock", f"and {more} more"))
         assert "apart from failures that the base branch has too" in shown
     assert "<b>test_vat" not in page + MarkdownIt().render(night.description)
-    assert "✓ Tests passed" not in page
+    assert "✓ Commands passed" not in page
 
     night.repair(replace(SOUND, comparison=BaseComparison(unchecked_commands=("make",))))
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
-from bot.findings.command_results import split_checking_commands
+from bot.findings.command_results import split_checking_commands, word_command_results
 from bot.findings.finding import decide_verdict
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import add_commit, list_commit_findings
@@ -143,7 +143,7 @@ def test_work_and_its_repairs_get_one_verdict_with_a_reason(result, cause, pushe
     assert cause in [finding.kind for finding in findings]
 
 
-@pytest.mark.parametrize(("language", "claim"), [(Language.ENGLISH, "tests pass"), (Language.FRENCH, "tests passent")])
+@pytest.mark.parametrize(("language", "claim"), [(Language.ENGLISH, "commands pass"), (Language.FRENCH, "réussissent")])
 def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
     for work, is_green in ((compared(), True), (compared(old_failures=("test_vat",)), False)):
         assert (claim in word_verdict(list_commit_findings([work]), language).reasons[0].words) == is_green
@@ -201,3 +201,35 @@ def test_old_errors_of_a_type_checker_are_no_tests_and_leave_the_passing_command
             row for row in word_verdict(list_commit_findings([work]), language).reasons if row.cause == "old-failures"
         )
         assert "test" not in f"{reason.words} {reason.details[0].words}"
+
+
+@pytest.mark.parametrize(
+    ("work", "words"),
+    [
+        (WITHOUT_COMMAND, "No tests are known to have passed."),
+        (only_documents(WITHOUT_COMMAND, checked_count=2), "ecos checked 2 changed text files."),
+        (only_documents(compared(unchecked_commands=("make",), has_only_unproven_gaps=True)), "need no test."),
+        (only_documents(compared(unchecked_commands=("make",))), "No tests are known to have passed."),
+    ],
+)
+def test_work_on_documents_is_not_told_of_tests_that_the_repository_never_had(work, words):
+    (results,) = word_command_results(["make"] if work.has_test_command else [], [work], Language.ENGLISH)
+
+    assert words in results.words
+
+
+@pytest.mark.parametrize(
+    ("counts", "in_verdict", "label"),
+    [(ONE, "The tests pass,", "Tests passed:"), (None, "The commands pass,", "Commands passed:")],
+)
+def test_tests_are_said_to_pass_only_if_some_were_counted(counts, in_verdict, label):
+    work = [commit(after=counts)]
+
+    assert word_verdict(list_commit_findings(work), Language.ENGLISH).reasons[0].words.startswith(in_verdict)
+    assert word_command_results(["make"], work, Language.ENGLISH)[0].words == label
+
+
+def test_work_without_a_working_command_says_how_it_is_tested_once_there_is_one():
+    reason = word_verdict(list_commit_findings([WITHOUT_COMMAND]), Language.ENGLISH).reasons[0]
+
+    assert "the merge first tests this work with them. Otherwise, run `ecos run tests" in reason.details[0].words

@@ -142,8 +142,8 @@ class BaseBranchWatcher:
             )
         elif not run.can_be_compared:
             detail = (
-                f"{name} no longer waits, but its proposed commands do not work on {base.branch}, so its work is not "
-                f"checked. `ecos run tests {name} --ask-agent` lets the agent find commands that work."
+                f"{name} no longer waits, but its proposed commands do not work on {base.branch}, so work on code "
+                f"is not checked. `ecos run tests {name} --ask-agent` lets the agent find commands that work."
             )
         elif not with_tests:
             detail = f"{name} no longer waits: its set-up works on {base.branch}."

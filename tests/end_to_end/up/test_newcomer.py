@@ -53,7 +53,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
 
         await up.says("/review/noor/core/1")
         assert "2 of 2 ready for review" in (await browser.get("/")).text
-        assert (await laptop.run("plan", "core#1"))[1].count("Tests passed: `make test`") == 2
+        assert (await laptop.run("plan", "core#1"))[1].count("Commands passed: `make test`") == 2
 
     assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
     assert len(re.findall(r"\? \[", up.output)) == 3
