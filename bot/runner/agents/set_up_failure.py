@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.refusals import explain_refusal
 from bot.toolchains.sources import NAMESAKE_WARNING
 
 _LONG_PATH_PATTERN = re.compile(r"WinError 206|os error 206|Filename too long|Windows Long Path")
@@ -40,6 +41,8 @@ class SetUpFailure:
             return f", since it has no access to {self.unreadable}"
         if self.is_for_namesake:
             return ", since a library cannot be linked: it needs a new package from a source that this project lacks"
+        if refusal := explain_refusal(self.output):
+            return f", since {refusal}"
         if _LONG_PATH_PATTERN.search(self.output):
             return ", since a path is too long: turn on LongPathsEnabled in Windows"
         return ""

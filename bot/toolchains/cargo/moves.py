@@ -1,8 +1,9 @@
 """Plans the move of a project's pins of crates."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from itertools import pairwise
 from pathlib import PurePosixPath
 
 from bot.basics.vocabulary import PinKind
@@ -57,16 +58,24 @@ def _plan_possible_moves(request: MoveRequest, versions: Mapping[str, str]) -> P
     if LOCK_FILE in texts:
         releases = {name: versions[name] for name, target in from_registry.items() if target.target}
         texts[LOCK_FILE], update = draft_lock(request, releases)
-        commands.append(update)
+        settings = _list_settings(request.setup)
+        commands.append((*update, *settings))
         # cargo passes over a release or a patch that does not fit. These commands fail then.
         required = sorted(from_registry.keys() & _list_known_crates(request.files))
-        commands += (("cargo", "pkgid", f"{name}@{versions[name]}") for name in required)
+        commands += (("cargo", "pkgid", f"{name}@{versions[name]}", *settings) for name in required)
     return PinMove(
         edits={path: text for path, text in texts.items() if text != request.files.texts[path]},
         commands=tuple(commands),
         files=files,
         variables=GIT_VARIABLES if any(target.pin.kind is PinKind.COMMIT for target in request.targets) else {},
     )
+
+
+def _list_settings(setup: Iterable[Command]) -> Command:
+    """Return each ``--config`` of the set-up's cargo commands. It may name a registry, or how to reach one."""
+    words = [word for command in setup if command[:1] == ("cargo",) for word in command]
+    joined = (f"{word}={following}" if word == "--config" else word for word, following in pairwise((*words, "")))
+    return tuple(dict.fromkeys(word for word in joined if word.startswith("--config=")))
 
 
 def _choose_version(target: MoveTarget) -> str:

@@ -106,8 +106,10 @@ function build(standIn, scratch, hasArchive) {
     const linksFolder = path.join(scratch, "links");
     // The exceptions are places in the project, and not in this library.
     const links = writeArchives(root, linksFolder, others).map((link) => ({ ...link, exceptions: [] }));
-    const install = { program, folder: root, options: standIn.options, user: standIn.name };
-    install.options = [...standIn.options, ...listRegistryOptions(standIn.buildRegistries, install)];
+    // Only npm knows `--allow-git` and its like.
+    const known = standIn.options.filter((option) => !(usesPnpm && option.startsWith("--allow-")));
+    const install = { program, folder: root, options: known, user: standIn.name };
+    install.options = [...known, ...listRegistryOptions(standIn.buildRegistries, install)];
     const options = install.options.map(quote).join(" ");
     // The lock file may be older than the manifest. It keeps the other versions, and this copy of it may change.
     if (usesPnpm) {

@@ -17,7 +17,7 @@ from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, Pin
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
-_BUILD_OPTION_PATTERN = re.compile(r"--(ignore-scripts$|(@.*:)?registry=)")
+_BUILD_OPTION_PATTERN = re.compile(r"--(ignore-scripts$|(@.*:)?registry=|allow-(git|remote)=)")
 _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
 
 

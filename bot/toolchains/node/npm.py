@@ -33,6 +33,7 @@ from bot.toolchains.node.package_json import (
     read_workspace_members,
 )
 from bot.toolchains.node.pins import find_package_pins, find_passed_on_pins
+from bot.toolchains.node.specifiers import is_git_specifier
 from bot.toolchains.node.suite import NODE_SUITE
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import (
@@ -82,6 +83,7 @@ class Npm(Toolchain):
         elif not is_lock_complete(_read_lock(files), {"": read_manifest(files), **members}):
             # This takes the locked versions that still fit, writes no file, and accepts peers that do not fit.
             install = ("npm", "install", "--no-save", "--force")
+        install += _list_needed_permissions(files)
         return propose_node_commands(files, members, install=install, execute=("npm", "exec", "--no", "--"))
 
     def is_install_command(self, command: Command) -> bool:
@@ -150,6 +152,15 @@ def _refuse_override(files: ProjectFiles, package: str) -> str:
                 f'Set the version among the dependencies, and write "${package}" as the override.'
             )
     return ""
+
+
+def _list_needed_permissions(files: ProjectFiles) -> Command:
+    """Return the options without which npm 12 refuses the project's packages. An older npm ignores them."""
+    required = (pair for entry in read_entries(_read_lock(files)).values() for pair in list_dependencies(entry))
+    specifiers = {specifier for _, specifier in (*_list_declared(files), *required)}
+    from_git = set(filter(is_git_specifier, specifiers))
+    has_address = any(specifier.startswith(("http://", "https://")) for specifier in specifiers - from_git)
+    return (*(["--allow-git=all"] if from_git else []), *(["--allow-remote=all"] if has_address else []))
 
 
 def _has_lock(files: ProjectFiles) -> bool:

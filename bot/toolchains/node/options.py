@@ -7,22 +7,34 @@ from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import Toolchain
 
 IGNORE_SCRIPTS = "--ignore-scripts"
+_NPM_PERMISSIONS = ("--allow-git", "--allow-remote", "--allow-file", "--allow-directory")
 _RESOLVING_OPTIONS = {
     "npm": (
-        *("--registry", "--@*:registry", "--userconfig", "--cache"),
-        *("--force", "--legacy-peer-deps", "--no-strict-peer-deps"),
+        *("--registry", "--@*:registry", "--replace-registry-host", "--userconfig", "--globalconfig", "--cache"),
+        *("--proxy", "--https-proxy", "--noproxy", "--cafile", "--*strict-ssl"),
+        *_NPM_PERMISSIONS,
+        *("--before", "--min-release-age"),
+        *("--force", "--legacy-peer-deps", "--no-strict-peer-deps", "--no-engine-strict"),
         *("--install-links", "--install-strategy"),
     ),
-    "pnpm": ("--registry", "--store-dir", "--config.*"),
+    "pnpm": (
+        *("--registry", "--@*:registry", "--store-dir", "--config.*"),
+        *("--no-strict-peer-dependencies", "--ignore-workspace"),
+        *("--trust-policy", "--trust-policy-exclude", "--trust-policy-ignore-after"),
+    ),
 }
 """The patterns of the options that decide where packages come from, and which versions fit together."""
 _INSTALLING_OPTIONS = {
-    "npm": (IGNORE_SCRIPTS, "--omit", "--include", "--production", "--no-optional"),
+    "npm": (
+        *(IGNORE_SCRIPTS, "--dangerously-allow-all-scripts", "--*strict-allow-scripts"),
+        *("--omit", "--include", "--production", "--no-optional"),
+    ),
     "pnpm": (IGNORE_SCRIPTS, "--prod", "--no-optional", "--node-linker"),
 }
 """The options that decide only what happens in ``node_modules``."""
 _OPTIONS_WITH_VALUE = (
-    *("--*registry", "--userconfig", "--cache", "--store-dir"),
+    *("--*registry", "--replace-registry-host", "--userconfig", "--globalconfig", "--cache", "--store-dir"),
+    *("--*proxy", "--cafile", *_NPM_PERMISSIONS, "--before", "--min-release-age", "--trust-policy*"),
     *("--install-strategy", "--node-linker", "--omit", "--include"),
 )
 

@@ -13,6 +13,7 @@ _LOWER_BOUND_PATTERN = re.compile(
 )
 _UPPER_BOUND_PATTERN = re.compile(r"(?P<operator><=?| - ) *v?(?P<numbers>\d{1,16}(?:\.\d{1,16}){0,2})", re.ASCII)
 _SHORTHAND_PATTERN = re.compile(r"(?:github:)?(\w[\w.-]*/[\w.-]+)", re.ASCII)
+_GIT_PREFIX_PATTERN = re.compile(r"git[+:@]|(?:gist|gitlab|bitbucket|sourcehut):")
 _GITHUB_ARCHIVE_PATTERN = re.compile(r"https://codeload\.github\.com/([^/]+/[^/]+)/tar\.gz/(\w+)(?:#(path:.*))?")
 _PARAMETER_SEPARATOR = re.compile("&|::")
 """What follows a git address has parts, which pnpm separates by the first, and npm by the second."""
@@ -25,6 +26,11 @@ def parse_git_specifier(specifier: str) -> GitAddress | None:
         address = f"https://github.com/{shorthand[1]}"
     is_archive = address.endswith((".tgz", ".tar.gz", ".tar"))
     return None if is_archive else parse_git_address(address)
+
+
+def is_git_specifier(specifier: str) -> bool:
+    """Return whether npm takes ``specifier`` from git, on any host."""
+    return _GIT_PREFIX_PATTERN.match(specifier) is not None or parse_git_specifier(specifier) is not None
 
 
 def _list_parameters(specifier: str) -> list[str]:

@@ -28,11 +28,16 @@ UV_PYTHON = ("uv", "run", "--no-project", "python")
 BUILDS_PLACEHOLDER = "<the local builds>"
 """An item of a list in TOML, which the constraints for the local builds replace."""
 _SCRIPT = f"{MOVE_FOLDER}/move.py"
-_RESOLVER_FLAGS = ("--no-index", "--no-sources", "--no-build", "--no-config", "--native-tls", "--system-certs")
+_RESOLVER_FLAGS = (
+    *("--no-index", "--no-sources", "--no-build", "--no-config", "--no-cache"),
+    *("--native-tls", "--system-certs"),
+)
 _RESOLVER_OPTIONS = (
     *("--index", "--default-index", "--index-url", "-i", "--extra-index-url", "--find-links", "-f"),
     *("--index-strategy", "--keyring-provider", "--allow-insecure-host", "--trusted-host", "--config-file"),
-    *("--resolution", "--prerelease", "--exclude-newer"),
+    *("--resolution", "--prerelease", "--prerelease-package", "--fork-strategy", "--no-sources-package"),
+    *("--exclude-newer", "--exclude-newer-package", "--cache-dir"),
+    *("--config-setting", "--config-settings", "-C", "--config-settings-package"),
 )
 
 
