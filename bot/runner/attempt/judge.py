@@ -143,8 +143,6 @@ class WorkJudge:
         surroundings = await self._tester.place_surroundings(workspace)
         unpublished = await workspace.list_unpublished(get_earlier_unpublished(job))
         needs_only_tests = self._needs_only_tests(changes)
-        if job.tries_pins and workspace.merges_base:  # The pins may move only on top of the base's new lock file.
-            needs_only_tests = False
         message = build_commit_message(self._parts, job, workspace)
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
         passed = await self._tester.test_commit(

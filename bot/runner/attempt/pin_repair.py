@@ -31,7 +31,7 @@ async def try_repaired_pins(
     target = CheckoutTarget(name_test_checkout(job.number), workspace.branch, commit, base)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
     try:
-        await PinRehearsalRun(judge, commit).try_all_moves()
+        await PinRehearsalRun(judge).try_all_moves()
     except RehearsalInterrupted as error:
         raise SiblingsUnavailable(str(error)) from None
     except RehearsalFailed as failure:

@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 
 from bot.record.pins import PinRehearsal
 from bot.runner.agents.log import add_to_log
-from bot.runner.git.scratch_merge import try_merge
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.combination import Combination, CombinationBuilder
@@ -19,9 +18,11 @@ from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.wording import describe_new_failures
 from bot.runner_api.pins import LockPatches
+from bot.toolchains.refusals import explain_refusal
 
 _OUTAGE_PATTERN = re.compile(
-    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC"
+    r"\b(?:ECONNREFUSED|ECONNRESET|ENOTFOUND|ETIMEDOUT|EAI_AGAIN|ENOSPC|dial tcp"
+    r"|(?:WinError|os error) (?:100[56]\d|1100[1-4])"  # Windows words its network's errors in the user's language.
     r"|(?:code E|ERR_PNPM_FETCH_)(?:5\d\d|40[137]|429))\b"
     r"|(?i:connection (?:refused|reset|timed out)|operation timed out|read timed out|i/o timeout|no space left"
     r"|could(?:n't| not) (?:resolve host|connect)|name resolution|no such host|dns error|error sending request"
@@ -54,9 +55,7 @@ class PinRehearsalRun:
     """One rehearsal. Its methods raise RehearsalFailed, RehearsalInterrupted, Outage, OSError and CannotStart."""
 
     judge: CommitJudge
-    """The judge that has accepted the work, merged into its base, with stand-ins."""
-    head: str
-    """The commit on which the real move will be made."""
+    """The judge that has accepted the work, merged into its base, with stand-ins. The pins move on that commit."""
     earlier: LockPatches = LockPatches()
     """Those of the last rehearsal, so that a new one shows the same packages if it can."""
     keeps_pins: bool = False
@@ -96,8 +95,7 @@ class PinRehearsalRun:
 
     def _make_builder(self, *, keeps_unreleased: bool) -> CombinationBuilder:
         judge = self.judge
-        head = replace(judge.target, commit=self.head)
-        return CombinationBuilder(judge.tester, head, judge.surroundings, keeps_unreleased)
+        return CombinationBuilder(judge.tester, judge.target, judge.surroundings, keeps_unreleased)
 
     async def _try_combination(self, builder: CombinationBuilder, lock_patch: str) -> Combination:
         try:
@@ -111,28 +109,22 @@ class PinRehearsalRun:
                 raise RehearsalInterrupted(f"`{failure.command}` has run out of time") from None
             if builder.current_repository != builder.head.base.repository and not builder.keeps_unreleased:
                 raise RehearsalInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
-            raise self._blame_command(failure.command, failure.output) from None
+            raise await self._blame_command(failure.command, failure.output) from None
         except BuildFailed as error:
-            raise self._blame_command(error.failure.label, error.failure.output) from None
+            raise await self._blame_command(error.failure.label, error.failure.output) from None
         return combination
 
     async def _test(self, commit: str, surroundings: Surroundings) -> None:
         judge = self.judge
-        base = judge.target.base
-        merged = await try_merge(judge.tester.parts.workspaces, base, [commit])
-        if merged is None:
-            reason = f"The moved pins have a conflict with {base.branch}, which must be merged in first."
-            add_to_log(judge.tester.log, reason)
-            raise RehearsalFailed(["git merge"], reason)
         judgement = await replace(
             judge,
-            target=replace(judge.target, commit=merged),
+            target=replace(judge.target, commit=commit),
             surroundings=surroundings,
             is_merge=False,  # If the base has failures, it has just run.
             other_baselines=(*judge.other_baselines, self._prepare_work_with_stand_ins),
         ).judge()
         if failure := judgement.run.set_up_failure:
-            raise self._blame_command(failure.label, failure.output)
+            raise await self._blame_command(failure.label, failure.output)
         if new_failures := judgement.comparison.new_failures:
             raise RehearsalFailed(judgement.name_new_failures(), describe_new_failures(new_failures))
 
@@ -140,13 +132,27 @@ class PinRehearsalRun:
         judge = self.judge
         return Baseline(judge.tester, judge.target, judge.surroundings, "the work with its stand-ins")
 
-    def _blame_command(self, command: str, output: str) -> Exception:
+    async def _blame_command(self, command: str, output: str) -> Exception:
+        """Return the error for a failed ``command``, which says whether a change of the work could mend that."""
+        if refusal := explain_refusal(output):
+            return RehearsalInterrupted(f"`{command}` fails, since {refusal}")
         if is_outage(output) or self.judge.surroundings.find_unreadable_dependency(output):
             return RehearsalInterrupted(f"`{command}` cannot get its packages now")
-        return RehearsalFailed([command], f"$ {command}\n{output}") if command else RehearsalFailed([], output)
+        if not command:
+            return RehearsalFailed([], output)
+        if await self._fails_with_old_pins():
+            return RehearsalInterrupted(f"`{command}` fails, and so does the set-up with the old pins now")
+        return RehearsalFailed([command], f"$ {command}\n{output}")
+
+    async def _fails_with_old_pins(self) -> bool:
+        """Return whether the set-up that has passed with stand-ins fails now. That shows an outage in any words."""
+        judge = self.judge
+        add_to_log(judge.tester.log, "=== the set-up once more with the old pins, to see whether the installer works")
+        run = await replace(judge.tester, with_tests=False).run(judge.target, judge.surroundings)
+        return run.set_up_failure is not None
 
     async def _build_patch(self, combination: Combination) -> str:
         parts = self.judge.tester.parts
         git = parts.workspaces.get_clone(self.judge.target.base.remote).git
-        patch = await build_lock_patch(git, self.head, combination.move.commit)
+        patch = await build_lock_patch(git, self.judge.target.commit, combination.move.commit)
         return patch if parts.gather_secrets().mask(patch) == patch else ""

@@ -46,7 +46,7 @@ class CommitResult:
     only_in_workspace: bool = False
     """Whether the tests passed only in the agent's workspace, since even the base fails in a fresh checkout."""
     moved_from: str = ""
-    """The parent of ``commit``, if a runner made that commit to move pins."""
+    """The head before ``commit``, if a runner made that commit to move pins. A merge of the base may lie between."""
     moved_pins: tuple[MovedPin, ...] = ()
     has_old_failures: bool = False
     """Whether a failure was excused, since the base had it too."""

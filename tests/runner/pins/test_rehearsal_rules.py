@@ -55,6 +55,8 @@ def test_old_release_is_found_where_it_is_the_only_allowed_version(text, is_stal
         ("npm error code E401", True),
         ("SSL: certificate verify failed", True),
         ("npm error code E503", True),
+        ("[WinError 10061] Aucune connexion n'a pu être établie", True),
+        ("dial tcp 127.0.0.1:443: connectex: Aucune connexion n'a pu être établie", True),
         ("app.py:1:80: E501 line too long", False),
         ("npm error code ERESOLVE", False),
         ("No solution found when resolving dependencies", False),

@@ -38,6 +38,23 @@ async def test_pin_that_no_test_needs_moves_and_a_file_with_the_old_one_is_named
     assert "web still names the old version in `Dockerfile`" in plan.lab.comments(PLAN)[-1]
 
 
+async def test_pin_that_the_base_has_moved_since_the_night_needs_no_agent_and_no_second_request(plan):
+    await plan.run_once()
+    between = await plan.push("api", {"README.md": "A library.\n"})
+    checkout = await plan.clone("web")
+    run_git_command(checkout, *MOVE.format(commit=between).split()[1:])
+    commit_files(checkout, {})
+    await plan.lab.push_as_person("web", checkout, "HEAD:main")
+
+    await plan.request_merge()
+    for _ in range(4):
+        await plan.skip_minutes(1)
+        assert await plan.run_once() == []
+
+    await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
+    assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
+
+
 async def test_move_that_cannot_be_resolved_holds_the_library_until_an_agent_has_repaired_it(plan):
     plan.machine.configure(pin=(("sh", "-c", f"cat raised-bound && {MOVE}"),))
     await plan.run_once(daily_attempts=2)

@@ -11,6 +11,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import work_tests
 from bot.runner.folder import Folder
 from bot.runner.git import workflows
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.github.remote import RemoteRepository
@@ -45,6 +46,8 @@ def read_run(words):
     """Return the run of ``words``. With `slow` its time was up, and each `~` is a skipped test."""
     if words == "no set-up":
         return FAILED_SET_UP
+    if words == "no build":
+        return SuiteRun(set_up_failure=replace(FAILED_SET_UP.set_up_failure, command=place_in_root(("build",))[0]))
     run = build_command_run(words)
     counts = run.report.counts and replace(run.report.counts, skipped=words.count("~"))
     return SuiteRun((replace(run, report=replace(run.report, counts=counts), is_timed_out="slow" in words),))
@@ -97,7 +100,7 @@ class ScriptedRepository:
 
     async def git(self, *arguments):
         """Resolve the last argument, which is a revision."""
-        return arguments[-1].removeprefix("built ").replace("^{tree}", "")
+        return arguments[-1].removeprefix("built ").replace("^{tree}", "").replace(f"{ORIGIN_REF_PREFIX}main", "base")
 
     async def fetch_siblings(self, issues, *, only_merged=False):
         return [row if only_merged else replace(row, commit="unmerged") for row in self.siblings]

@@ -40,6 +40,8 @@ class ScriptedSession:
         self.reports = []
         self.pushes = []
         self.takes_reports = True
+        self.parent = "head"
+        """The parent that a new commit must have."""
         self.branches = SimpleNamespace(head="ecos/1", base="main")
         refs = {f"{ORIGIN_REF_PREFIX}ecos/1": "head", f"{ORIGIN_REF_PREFIX}main": "base"}
         vars(repository.clone).update(
@@ -71,8 +73,9 @@ class ScriptedSession:
         return self.takes_reports
 
     async def create_commit(self, tree, parents, message):
-        assert parents == ["head"]
-        return f"built {await self.repository.git(tree)}"
+        commit = f"built {await self.repository.git(tree)}"
+        assert parents == {"built with base": ["head", "base"]}.get(commit, [self.parent])
+        return commit
 
     async def push(self, git, record, commit):
         assert (record.branch, record.pushed) == ("ecos/1", "head")
@@ -143,10 +146,12 @@ async def test_merge_passes_only_without_a_new_failure(session, repository, monk
         ({"moved": "no set-up"}, {}, "failed", None),
         ({"moved": "+a -b", "base": "+a -b"}, {}, "failed", None),
         (dict.fromkeys(("moved", "base", "work"), "+a -b"), {}, "passed", None),
-        ({}, {"has_conflict": True}, "failed", None),
         ({}, {"failure": PinCommandFailed("lock", "No solution")}, "failed", None),
         ({}, {"failure": PinCommandFailed("lock", "No solution"), "repository": "acme/core"}, "fault", None),
         ({}, {"failure": PinCommandFailed("lock", "Connection refused")}, "fault", None),
+        ({}, {"failure": PinCommandFailed("lock", "npm error code EALLOWGIT")}, "fault", None),
+        ({}, {"failure": PinCommandFailed("lock", "Hôte inconnu"), "then": {"work": "no set-up"}}, "fault", None),
+        ({"moved": "no set-up"}, {"then": {"work": "no set-up"}}, "fault", None),
         ({}, {"failure": PinCommandFailed("lock", is_timed_out=True)}, "fault", None),
         ({}, {"needs_release": True}, "passed", True),
         ({"kept": "+a -b"}, {"needs_release": True}, "passed", False),
@@ -158,6 +163,8 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
     session, repository, monkeypatch, *, runs, scene, outcome, do_old_pins_pass
 ):
     async def build(builder, _):
+        assert builder.head.commit == "work", "the pins move on the merge with the base"
+        repository.runs = runs | scene.get("then", {})
         builder.current_repository = scene.get("repository", "acme/api")
         builder.needs_release = scene.get("needs_release", False)
         if "failure" in scene:
@@ -165,11 +172,7 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
         surroundings = await repository.gather_surroundings(None, "", None, "", ())
         return Combination((), (), MovedPins("kept" if builder.keeps_unreleased else "moved", surroundings))
 
-    async def try_merge(workspaces, base, commits):
-        return None if scene.get("has_conflict") else commits[0]
-
     monkeypatch.setattr(CombinationBuilder, "build", build)
-    monkeypatch.setattr(rehearsal, "try_merge", try_merge)
     monkeypatch.setattr(rehearsal, "describe_rehearsal", returning(PinRehearsal()))
     monkeypatch.setattr(rehearsal, "build_lock_patch", returning(""))
     repository.runs = runs
@@ -289,6 +292,14 @@ NEEDS_NEW_PIN = {"head": "+a -b", "head linked": "+a +b"}
         (NEEDS_NEW_PIN | {"v1": "+a -b", "v2": "+a -b"}, {}, "fails", []),
         (NEEDS_NEW_PIN | {"v1": "+a -b", "base": "+a -b"}, {}, "built v2", ["v2"]),
         ({"head": "+a -b"}, {"targets": []}, "fails", []),
+        # The base is taken in first, and pushed only along with a pin.
+        ({}, {"merge": "with base"}, "built v1", ["v1"]),
+        ({"head": "+a -b"}, {"merge": "with base", "is_outdated": False}, "head", []),
+        ({"with base": "+a -b"}, {"merge": "with base", "is_outdated": False}, "fails", []),
+        ({}, {"merge": None}, "built v1", ["v1"]),
+        # A set-up that fails on the base too is no fault of the pin.
+        (dict.fromkeys(("v1", "v2"), "no build"), {}, "fails", []),
+        (dict.fromkeys(("v1", "v2", "base"), "no build"), {}, "fault", []),
         # Tests that pass nowhere in a fresh checkout are waived only for work that was published like that.
         (dict.fromkeys(("head", "base", "v1"), "!"), {"only_in_workspace": True}, "built v1", ["v1"]),
         (dict.fromkeys(("head", "base", "v1", "v2"), "!"), {"tested_commit": "head"}, "fault", []),
@@ -302,10 +313,14 @@ async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
         session.reports.append(" keeps ".join([getattr(result, "commit", result), *(row.package for row in kept)]))
         return scene.get("takes_reports", True)
 
-    async def move_pins(_, goals):
+    async def move_pins(mover, goals):
+        assert mover.head.commit == start
         can_move = goals and scene.get("can_move", True)
-        return MovedPins(goals[0].target, None, goals) if can_move else MovedPins("head", None, unmovable=goals)
+        return MovedPins(goals[0].target, None, goals) if can_move else MovedPins(start, None, unmovable=goals)
 
+    merged = scene.get("merge", "head")
+    start = merged or "head"
+    session.parent = "head" if start == "head" else f"built {start}"
     repository.runs = runs
     repository.add_library()
     pinned = PinnedSibling(repository.siblings[0], None, Pin("uv", "core", PinKind.RELEASE, "old"))
@@ -313,6 +328,7 @@ async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
     reporter = SimpleNamespace(report_pass=note_result, report_obstacle=note_result, announce_push=lambda *_: None)
     monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
     monkeypatch.setattr(pin, "fetch_outdated_pins", returning([outdated] * scene.get("is_outdated", True)))
+    monkeypatch.setattr(pin, "try_merge", returning(merged))
     monkeypatch.setattr(pin, "gather_for_goals", returning(None))
     monkeypatch.setattr(pin, "check_library_sources", returning(scene.get("source_failure")))
     monkeypatch.setattr(pin, "find_stale_files", returning(()))

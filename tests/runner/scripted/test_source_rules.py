@@ -136,7 +136,7 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
 
 async def test_set_up_that_never_worked_does_not_stop_a_pin_which_the_build_needs(tester, monkeypatch):
     monkeypatch.setattr(pin, "run_suite_on_base", returning(FAILED_PROPOSAL))
-    job_run = SimpleNamespace(_parts=tester.parts, _head=HEAD, _tester=tester)
+    job_run = SimpleNamespace(_parts=tester.parts, _start=HEAD, _tester=tester)
     failed_build = SetUpFailure(ProjectCommand(("build",)), "build", "it failed")
 
     await pin._PinJobRun._raise_if_set_up_is_broken(job_run, failed_build, HEAD.commit)

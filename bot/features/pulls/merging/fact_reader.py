@@ -157,7 +157,7 @@ async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: Remo
     from bot.features.pulls.merging.pin_commit import fetch_package_changes  # noqa: PLC0415 it loads all toolchains
 
     packages = [(pin.toolchain, pin.package) for pin in pinned.pins]
-    changes = await fetch_package_changes(remote, pinned.head, commit, packages)
+    changes = await fetch_package_changes(remote, pinned.head, commit, packages, pinned.base)
     return changes is not None and await are_changes_covered(changes, pinned, candidate.audience.state, remote.send)
 
 

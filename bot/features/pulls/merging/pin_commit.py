@@ -8,6 +8,7 @@ from collections.abc import Collection, Sequence
 from functools import partial
 
 from bot.basics.frozen import dataclass
+from bot.features.pulls.merging.base_merge import merges_only_base
 from bot.features.pulls.merging.remote_repository import RemoteRepository
 from bot.github.files.git_objects import TreeEntry
 from bot.orchestrator.runtime.context import run_in_thread
@@ -37,13 +38,18 @@ class _Versions:
 
 
 async def fetch_package_changes(
-    remote: RemoteRepository, parent: str, commit: str, pins: Collection[tuple[str, str]]
+    remote: RemoteRepository, head: str, commit: str, pins: Collection[tuple[str, str]], base: str
 ) -> set[PackageChange] | None:
-    """Fetch what ``commit`` changes, if it has only the parent ``parent``, and only moves ``pins``. Raises Outage.
+    """Fetch what ``commit`` changes, if it only moves ``pins``. Raises Outage.
 
+    Its only parent must be ``head``, or a clean merge of the branch ``base`` into that.
     Each pin is the name of its toolchain and of its package. A commit that changes nothing moves no pin.
     """
-    if await remote.fetch_parents(commit) != [parent]:
+    parents = await remote.fetch_parents(commit) or []
+    if len(parents) != 1:
+        return None
+    [parent] = parents
+    if parent != head and not await merges_only_base(remote, head, parent, base):
         return None
     changes = [entry for entry in await _fetch_versions(remote, parent, commit) or () if entry.is_changed]
     may_hold_pins = all(change.after.is_submodule or is_manifest(change.after.path) for change in changes)

@@ -148,7 +148,7 @@ class _MergeTestRun:
             return "failed"
         if surroundings.stand_ins and job.has_unmoved_pins:
             rehearsal_run = PinRehearsalRun(
-                judge, job.heads[-1].commit, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
+                judge, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
             )
             self._rehearsal, self._tried_locks = await rehearsal_run.run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.

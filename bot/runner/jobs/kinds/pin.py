@@ -9,10 +9,11 @@ from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.author import SigningFailed, UserCommitMaker
-from bot.runner.git.clone import PushRejected, is_passing_git_failure
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected, is_passing_git_failure
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import GitFailed
 from bot.runner.git.record import WorkspaceRecord
+from bot.runner.git.scratch_merge import try_merge
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.pin_reports import PinReporter
 from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
@@ -31,6 +32,7 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
 from bot.runner_api.pins import PassedTests, PinJob, PinTarget
+from bot.toolchains.refusals import explain_refusal
 from bot.toolchains.table import is_install_command
 
 
@@ -62,7 +64,19 @@ async def run_job(session: JobSession) -> None:
         tries.failed_trees.clear()
     tries.known_tags.clear()
     async with use_pull_files(session, job):
-        await _PinJobRun(session, job, head, tries).run()
+        await _PinJobRun(session, job, head, await _take_base_in(parts, head), tries).run()
+
+
+async def _take_base_in(parts: RunnerParts, head: CheckoutTarget) -> CheckoutTarget:
+    """Return a scratch commit of ``head`` with its newest base, or ``head`` itself if the two have a conflict.
+
+    A pin that moved in the old files would conflict with each update beside it.
+    """
+    clone = parts.workspaces.get_clone(head.base.remote)
+    tip = await clone.git("rev-parse", ORIGIN_REF_PREFIX + head.base.branch)
+    base = replace(head.base, commit=tip.strip())
+    merged = await try_merge(parts.workspaces, base, [head.commit])
+    return replace(head, commit=merged, base=base) if merged else head
 
 
 async def _has_new_tags(parts: RunnerParts, tries: EarlierTries) -> bool:
@@ -82,12 +96,15 @@ class _TestedMove:
 
 
 class _PinJobRun:
-    """One try of a pin job on the commit ``head``."""
+    """One try of a pin job for the commit ``head``. The pins move on ``start``, which has the base merged in."""
 
-    def __init__(self, session: JobSession, job: PinJob, head: CheckoutTarget, tries: EarlierTries) -> None:
+    def __init__(
+        self, session: JobSession, job: PinJob, head: CheckoutTarget, start: CheckoutTarget, tries: EarlierTries
+    ) -> None:
         self._parts = parts = session.parts
         self._job = job
         self._head = head
+        self._start = start
         self._tries = tries
         self._clone = parts.workspaces.get_clone(head.base.remote)
         files = parts.folder.get_issue_files(job.pull_request)
@@ -101,6 +118,8 @@ class _PinJobRun:
         try:
             await self._move_or_wait()
         except PinCommandFailed as failure:
+            if refusal := explain_refusal(failure.output):
+                add_to_log(self._tester.log, f"`{failure.command}` fails, since {refusal}")
             await self._reporter.report_obstacle("fault", command=failure.command)
         except CannotStart as error:
             add_to_log(self._tester.log, str(error))
@@ -113,7 +132,7 @@ class _PinJobRun:
         job = self._job
         fetcher = SiblingFetcher(self._parts, job.repository, is_quiet=True)
         self._all_siblings = await fetcher.fetch(job.issues)
-        outdated = await fetch_outdated_pins(self._parts, self._head, job.libraries)
+        outdated = await fetch_outdated_pins(self._parts, self._start, job.libraries)
         unreleased = [row for row in outdated if not row.targets]
         if job.stage is PinStage.RELEASE and not unreleased:
             await self._reporter.report_released()
@@ -170,23 +189,32 @@ class _PinJobRun:
     async def _gather_with_stand_ins(self) -> Surroundings:
         base = self._head.base
         return await gather_surroundings(
-            self._parts, base.repository, base.remote, self._head.commit, self._all_siblings
+            self._parts, base.repository, base.remote, self._start.commit, self._all_siblings
         )
 
     async def _prepare_head_with_stand_ins(self) -> Baseline:
         """Return the baseline that shows what the libraries' new code has mended. The pins must keep that."""
-        return Baseline(self._tester, self._head, await self._gather_with_stand_ins(), "the head with its stand-ins")
+        return Baseline(self._tester, self._start, await self._gather_with_stand_ins(), "the head with its stand-ins")
 
     async def _test(self, commit: str) -> PassedTests | None:
         """Test ``commit`` without stand-ins, and return ``None`` if it has a new failure. Raises PinCommandFailed."""
         surroundings = await self._gather_without_stand_ins(commit)
-        target = replace(self._head, commit=commit)
+        target = replace(self._start, commit=commit)
         judgement = await self._judge(
             CommitJudge(self._tester, target, surroundings, other_baselines=(self._prepare_head_with_stand_ins,))
         )
         if not judgement.is_acceptable:
             return None
-        return judgement.describe_pass(surroundings, commit, self._head.base.commit)
+        return self._describe_pass(judgement, surroundings, commit)
+
+    def _describe_pass(
+        self, judgement: Judgement, surroundings: Surroundings, commit: str, *, only_in_workspace: bool = False
+    ) -> PassedTests:
+        """Return the result of ``commit``. If no pin has moved, it is that of the head with the base merged in."""
+        named = self._head.commit if commit == self._start.commit else commit
+        return judgement.describe_pass(
+            surroundings, named, self._start.base.commit, only_in_workspace=only_in_workspace
+        )
 
     async def _judge(self, judge: CommitJudge) -> Judgement:
         """Return the judgement of ``judge``, and note whether the base was of any use. Raises PinCommandFailed."""
@@ -199,21 +227,20 @@ class _PinJobRun:
     async def _raise_if_set_up_is_broken(self, failure: SetUpFailure, commit: str) -> None:
         """Raise PinCommandFailed if the set-up fails for a reason that no pin mends, as when a registry is down.
 
-        On the head, a build that is part of the set-up may fail for the old pin, so the base must fail too.
+        A build that is part of the set-up may fail for a pin, so the base must fail too.
         """
-        if commit == self._head.commit:
-            base_run = await run_suite_on_base(self._parts, self._head.base, self._tester.log, with_tests=False)
-            is_broken = base_run.set_up_failure is not None
-        else:
-            is_broken = is_install_command(failure.command.words)
-        if is_broken or failure.unreadable:
-            raise PinCommandFailed(failure.label)
+        is_install_of_move = commit != self._start.commit and is_install_command(failure.command.words)
+        if is_install_of_move or failure.unreadable or explain_refusal(failure.output):
+            raise PinCommandFailed(failure.label, failure.output)
+        base_run = await run_suite_on_base(self._parts, self._start.base, self._tester.log, with_tests=False)
+        if base_run.set_up_failure:
+            raise PinCommandFailed(failure.label, failure.output)
 
     async def _passes_with_stand_ins(self) -> bool:
         """Return whether the old pins are the head's only fault. A person may have added a commit since its test."""
         if self._head.commit == self._job.tested_commit or self._job.only_in_workspace:
             return True
-        judgement = await self._judge(CommitJudge(self._tester, self._head, await self._gather_with_stand_ins()))
+        judgement = await self._judge(CommitJudge(self._tester, self._start, await self._gather_with_stand_ins()))
         return judgement.is_acceptable
 
     async def _accept_untestable(self, commit: str) -> PassedTests | None:
@@ -221,7 +248,7 @@ class _PinJobRun:
         if not (self._job.only_in_workspace and self._base_without_result):
             return None
         surroundings = await self._gather_without_stand_ins(commit)
-        return Judgement(SuiteRun()).describe_pass(surroundings, commit, self._head.base.commit, only_in_workspace=True)
+        return self._describe_pass(Judgement(SuiteRun()), surroundings, commit, only_in_workspace=True)
 
     async def _try_targets(self, outdated: list[OutdatedPin]) -> _TestedMove:
         """Move the pins to their first targets, then to their next ones, until the tests pass.
@@ -241,33 +268,38 @@ class _PinJobRun:
     async def _move_and_test(self, goals: list[PinGoal], *, is_complete: bool) -> _TestedMove:
         """Build and test the commit that moves pins to ``goals``. These are all unless a release is missing."""
         job = self._job
-        head = self._head
+        start = self._start
         # The bot may have stopped sharing a library's code since it stood in.
         shared = {sibling.remote.id for sibling in self._all_siblings}
         served = [goal for goal in goals if goal.pinned.sibling.remote.id in shared]
-        surroundings = await gather_for_goals(self._parts, job.repository, head, self._siblings, served)
+        surroundings = await gather_for_goals(self._parts, job.repository, start, self._siblings, served)
         # A library that was merged by hand may have had no rehearsal.
-        if failure := await check_library_sources(self._tester, head, surroundings, [goal.pinned for goal in served]):
+        if failure := await check_library_sources(self._tester, start, surroundings, [goal.pinned for goal in served]):
             raise PinCommandFailed(failure.label, failure.output)
         patch = job.tried_locks.all_moved if is_complete else job.tried_locks.some_kept
-        move = await PinMover(self._tester, head, surroundings, patch).move_pins(goals)
+        move = await PinMover(self._tester, start, surroundings, patch).move_pins(goals)
         if not move.moved:
-            move = replace(move, commit=head.commit)
+            move = replace(move, commit=start.commit)
         tree = (await self._clone.git("rev-parse", f"{move.commit}^{{tree}}")).strip()
         if tree in self._tries.failed_trees:
             return _TestedMove(move, None)
-        commit = head.commit
-        if move.commit != head.commit:
-            author = UserCommitMaker(self._parts.workspaces.git, self._clone.path, head.base.remote.clone_url)
-            commit = await author.create_commit(
-                tree, [head.commit], render_pin_subject(job.language, _name_moves(move))
-            )
+        commit = start.commit if move.commit == start.commit else await self._build_commit(tree, move)
         passed = await self._test(commit)
         if passed is None and is_complete and not move.unmovable:
             passed = await self._accept_untestable(commit)
         if passed is None and not self._base_without_result:
             self._tries.failed_trees.add(tree)
         return _TestedMove(move, passed)
+
+    async def _build_commit(self, tree: str, move: MovedPins) -> str:
+        """Build the commit with the files ``tree``. The base gets a merge of its own, so the bot can check each."""
+        base = self._start.base
+        author = UserCommitMaker(self._parts.workspaces.git, self._clone.path, base.remote.clone_url)
+        parent = self._head.commit
+        if self._start.commit != parent:
+            merged_tree = f"{self._start.commit}^{{tree}}"
+            parent = await author.create_commit(merged_tree, [parent, base.commit], f"Merge branch '{base.branch}'")
+        return await author.create_commit(tree, [parent], render_pin_subject(self._job.language, _name_moves(move)))
 
     async def _publish(self, move: MovedPins, passed: PassedTests, kept: list[KeptPin]) -> None:
         if passed.commit == self._head.commit:

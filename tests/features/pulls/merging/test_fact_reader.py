@@ -383,7 +383,7 @@ def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_p
     pinned, parent, is_only_pins, is_covered, monkeypatch
 ):
     async def read_diff(remote, *commits_and_packages):
-        assert commits_and_packages == (HEAD, NEW, [("uv", "lib")])
+        assert commits_and_packages == (HEAD, NEW, [("uv", "lib")], "main")
         return set() if is_only_pins else None
 
     monkeypatch.setattr("bot.features.pulls.merging.pin_commit.fetch_package_changes", read_diff)

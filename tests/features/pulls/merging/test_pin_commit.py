@@ -17,7 +17,7 @@ from bot.lab.git_hosting.repositories import Repositories
 from bot.lab.runs.lab import TOKEN, run_lab, shop
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.model.commits import Draft, Files, commit
-from bot.lab.sandbox.model.records import Stamp
+from bot.lab.sandbox.model.records import Ref, Stamp
 from bot.lab.sandbox.model.tree import Entry, Mode
 from bot.lab.sandbox.world import World
 from tests.conformance.observer import GitHubObserver
@@ -61,7 +61,7 @@ PACKAGES = {"npm": ["lib"], "submodules": ["vendor/lib"]}
 
 async def moves_only_pins(remote, parent, move, packages):
     pins = [(toolchain, name) for toolchain, names in packages.items() for name in names]
-    return await fetch_package_changes(remote, parent, move, pins) is not None
+    return await fetch_package_changes(remote, parent, move, pins, "main") is not None
 
 
 @dataclass
@@ -145,6 +145,45 @@ async def test_a_pin_that_is_not_named_for_its_toolchain_is_refused(
     hub: Hub, packages: Mapping[str, Collection[str]]
 ) -> None:
     assert not await hub.is_accepted(PACKAGE_MOVE | SUBMODULE_MOVE, packages=packages)
+
+
+UPDATE: Files = {"package.json": write_manifest("1.0.0", license="MIT")}
+MOVE_BESIDE_UPDATE: Files = {**PACKAGE_MOVE, "package.json": write_manifest("1.1.0", license="MIT")}
+MERGES_BELOW_A_MOVE = {
+    "clean": ({}, True),
+    "more in the merge": ({"merged": {**UPDATE, "src/app.js": b"steal()\n"}}, False),
+    "pin in the merge": ({"merged": {**UPDATE, "vendor/other": pin_submodule("2")}}, False),
+    "move undoes the update": ({"move": PACKAGE_MOVE}, False),
+    "another branch": ({"is_on_base": False}, False),
+    "commit before the merge": ({"is_on_head": False}, False),
+    "no merge": ({"is_merge": False}, False),
+    "move is a merge too": ({"move_merges": True}, False),
+}
+
+
+@pytest.mark.parametrize(("scene", "is_accepted"), MERGES_BELOW_A_MOVE.values(), ids=MERGES_BELOW_A_MOVE)
+async def test_move_may_follow_only_a_clean_merge_of_the_base(scene, is_accepted) -> None:
+    hub = Hub(world_from(replace(shop("api"), starts=START), None))
+
+    def add_commit(parent, files, merges=None):
+        store = hub.world.store
+        repo = store.repository_named(API)
+        draft = Draft(repo.id, parent, "work", str(len(store.commits)), files, "Change")
+        store, made = commit(store, Stamp(repo.owner, START), draft)
+        hub.world.store = replace(store, commits=store.commits.set(made.sha, replace(made, merges=merges)))
+        return made.sha
+
+    old = add_commit(None, PROJECT)
+    head = add_commit(old, {"src/new.js": b"work()\n"})
+    base = add_commit(old, UPDATE)
+    below = head if scene.get("is_on_head", True) else add_commit(head, {})
+    merge = add_commit(below, scene.get("merged", UPDATE), base if scene.get("is_merge", True) else None)
+    move = add_commit(merge, scene.get("move", MOVE_BESIDE_UPDATE), base if "move_merges" in scene else None)
+    store = hub.world.store
+    tip = base if scene.get("is_on_base", True) else old
+    hub.world.store = replace(store, tips=store.tips.set(Ref(store.repository_named(API).id, "main"), tip))
+
+    assert await moves_only_pins(hub.remote, head, move, PACKAGES) is is_accepted
 
 
 async def test_an_empty_commit_and_one_with_another_parent_are_refused(hub: Hub) -> None:
