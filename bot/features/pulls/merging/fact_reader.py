@@ -6,6 +6,7 @@ from bot.features.pulls.merging.base_merge import merges_only_base
 from bot.features.pulls.merging.base_queue import judge_queue
 from bot.features.pulls.merging.candidate import AnnouncedCommit, Halt, MergeCandidate, NextStep, UpdateBranch
 from bot.features.pulls.merging.check_reports import fetch_pull_checks
+from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
 from bot.features.pulls.merging.dependencies import evaluate_gate_after, list_items_finished_by, list_merge_obstacles
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues
 from bot.features.pulls.merging.judge import Unread, find_next_step, list_related_pulls
@@ -79,6 +80,8 @@ class FactReader:
                 return replace(facts, refusal=await _find_refusal(candidate, remote))
             case FactGroup.LANDINGS:
                 return await _renew_red_landings(facts, candidate, self._reads)
+            case FactGroup.MUTUAL_CONFLICTS:
+                return replace(facts, mutual_conflicts=await fetch_mutual_conflicts(candidate, remote))
             case FactGroup.TEST:
                 base_commit = await remote.fetch_branch_tip(pinned.base)
                 test = await _judge_tests(candidate, self._reads, base_commit)

@@ -108,6 +108,7 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
     yield _require(facts, FactGroup.LANDINGS)
     landing_halts = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
     yield min(filter(None, landing_halts), key=lambda halt: halt.is_wait, default=None)
+    yield from _iter_mutual_conflicts(facts, merge)
     # The test comes before the other waits, since the pull requests that it depends on wait for it too.
     yield _require(facts, FactGroup.TEST)
     if facts.test and facts.test.is_wait:
@@ -191,6 +192,22 @@ def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: M
     if findings.health is BranchHealth.PENDING:
         return build_halt(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
     return None
+
+
+def _iter_mutual_conflicts(facts: PullFacts, merge: MergeFacts) -> _Findings:
+    """Stop a pull request that conflicts with an earlier one, once it is clear that this one can merge."""
+    yield _require(facts, FactGroup.MUTUAL_CONFLICTS)
+    for conflict in facts.mutual_conflicts:
+        findings = [found for found in _iter_findings(merge.pulls[conflict.pull], merge, minds_related=False) if found]
+        if isinstance(findings[0], Unread):
+            yield findings[0]
+        if any(isinstance(found, Halt) and not found.is_wait for found in findings):
+            yield WAIT  # The other one is about to stop.
+            continue
+        if not (isinstance(findings[0], ReadyToMerge) or _is_turn(findings[0])):
+            yield _build_halt(MergeStage.WAITING, MergeCause.QUEUED, conflict.pull)
+        yield Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT, conflict.paths, (conflict.pull,)))
+        return
 
 
 def _iter_content_findings(facts: PullFacts) -> _Findings:

@@ -81,6 +81,7 @@ async def fetch_prediction(
         merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
+            await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
         if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
             await reader.read(pull, FactGroup.CHECKS)
 

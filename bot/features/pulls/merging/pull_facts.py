@@ -21,6 +21,7 @@ class FactGroup(Enum):
     DROPPED_WORK = auto()
     RIGHTS = auto()
     LANDINGS = auto()
+    MUTUAL_CONFLICTS = auto()
     TEST = auto()
     QUEUE = auto()
     DEPENDENCIES = auto()
@@ -44,6 +45,14 @@ class PullState:
     """Whether it is free of conflicts, if that is known."""
     mergeable_state: str = "unknown"
     updated_at: Instant = Instant(0)
+
+
+@dataclass(frozen=True, slots=True)
+class MutualConflict:
+    """A conflict that a pull request will have once the earlier ``pull`` of its request is merged."""
+
+    pull: IssueId
+    paths: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -84,6 +93,7 @@ class PullFacts:
     """Why the requester could not merge it by hand, or ecos may not."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()
     """Its merged dependencies, with what they did to their default branches."""
+    mutual_conflicts: tuple[MutualConflict, ...] = ()
     base_commit: str = ""
     test: Halt | None = None
     """The wait for the test of its merge, or the stop after it."""

@@ -6,6 +6,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging import facts
 from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
+from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.dropped_work import build_drop_note
 from bot.features.pulls.merging.ended_stops import can_recheck
 from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
@@ -169,6 +170,8 @@ def explain_note(
         is_foreseen=item is not None,
         is_comment=audience.where is not None,
     )
+    if note.cause is MergeCause.TEST_CONFLICT and note.items:
+        return explain_mutual_conflict(note, pull, audience, language)
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
         return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)

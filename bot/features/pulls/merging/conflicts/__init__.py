@@ -1,0 +1,1 @@
+"""Finds and words the conflicts that the pull requests of one request have with each other."""
