@@ -18,6 +18,7 @@ from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.toolchains.proposals.selection import CommandList, Selection
+from bot.toolchains.suites.task_files import PRE_COMMIT_FILE
 
 _MAX_NAMED_PLACES = 10
 
@@ -36,7 +37,7 @@ class ProposedTests:
     settled: dict[str, str] = field(default_factory=dict)
     """The repositories that need no proposal, each with a sentence that says why."""
     notes: list[str] = field(default_factory=list)
-    """Sentences that say what the proposed commands will not do."""
+    """Sentences that say which versions the proposed commands use, and what they will not do."""
 
     def describe_gaps(self) -> list[str]:
         """Return sentences that say which repositories get no proposal, and why."""
@@ -91,11 +92,14 @@ def propose_tests(
             )
         else:
             proposals.unfitting.append(name)
-        proposals.notes += _describe_limits(name, result, profiles)
+        proposals.notes += describe_selection(name, result, profiles)
     return proposals
 
 
-def _describe_limits(repository: str, selection: Selection, profiles: Sequence[AgentLaunchProfile]) -> Iterator[str]:
+def describe_selection(repository: str, selection: Selection, profiles: Sequence[AgentLaunchProfile]) -> Iterator[str]:
+    """Yield the sentences that stand below the proposed commands."""
+    if versions := ", ".join(f"{hook} {version}" for hook, version in selection.hook_versions):
+        yield f"In {repository}, pre-commit installs what {PRE_COMMIT_FILE} states: now {versions}."
     if selection.missing_programs:
         yield f"{repository} has checks that need {', '.join(selection.missing_programs)}, which is not on the PATH."
     if selection.unrun_tests:

@@ -45,6 +45,7 @@ _HARMFUL_WORDS_BY_PROGRAM: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("clang-format", "autopep", "yapf", "autoflake", "docformatter"), ("-i",)),
     "jest": ("-u",),
     "markdownlint": ("-f",),
+    "ruff": ("--add-noqa",),
     **dict.fromkeys(("terraform", "tofu"), ("apply",)),
     **dict.fromkeys(NODE_MANAGERS, ("-g", "--global", "version", "link", "update", "fix")),
     **dict.fromkeys(("lerna", "changeset"), ("version",)),

@@ -11,11 +11,13 @@ from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.harm import asks_only_to_check, is_harmful
 from bot.toolchains.proposals.programs import FOLDER_OPTIONS, PYTHONS, get_program
 from bot.toolchains.proposals.projects import PYTHON_RUNNERS, Project, find_projects, list_task_checks
+from bot.toolchains.proposals.rewriting_settings import is_set_to_rewrite
 from bot.toolchains.proposals.tool_runs import ToolRun, list_tool_runs
 from bot.toolchains.proposals.unrun_tests import list_unrun_tests
 from bot.toolchains.python.tox import TOX_FILES
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import CommitFiles
+from bot.toolchains.suites.task_files import list_hook_versions
 from bot.toolchains.toolchain import ProjectFiles
 
 _MANAGERS = {"npm", "pnpm", "yarn", "bun", "uv", "poetry", "pipenv", "pdm", "hatch", "go", "cargo", "just", "task"}
@@ -44,6 +46,8 @@ class Selection:
     """The programs that are not installed, and with which there would be further commands."""
     unrun_tests: tuple[str, ...]
     """The files of tests on the default branch that no proposed or accepted command runs."""
+    hook_versions: tuple[tuple[str, str], ...]
+    """The id and the version of each hook of pre-commit that a proposed command installs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +56,7 @@ class _Candidate:
     command: ProjectCommand
     calls: Sequence[Call]
     runs: frozenset[ToolRun]
+    hook_versions: Sequence[tuple[str, str]]
     project: Project | None = None
     """The project whose row has proposed it. A task has none."""
     is_last_choice: bool = False
@@ -86,11 +91,17 @@ class _Branches:
         # What pytest's tests import does not matter here, so their texts are not asked for.
         return list_unrun_tests(replace(self._files[0], requested=set()), calls)
 
+    def list_hook_versions(self, calls: Iterable[Call], branch: int) -> list[tuple[str, str]]:
+        of_pre_commit = (call for call in calls if get_program(call) == "pre-commit")
+        return [version for call in of_pre_commit for version in list_hook_versions(call, self._files[branch])]
+
     def is_harmless(self, command: ProjectCommand) -> bool:
         """Return whether all that ``command`` can lead to is known and harmless, on each branch."""
         for files in self._files:
             files.requested.clear()
-            if any(map(is_harmful, trace_commands((command,), files))):
+            steps = trace_commands((command,), files)
+            calls = (step for step in steps if isinstance(step, Call) and step.words)
+            if any(map(is_harmful, steps)) or any(is_set_to_rewrite(call, files) for call in calls):
                 return False
             if unread := files.requested - files.contents.keys():
                 self.unread_paths |= unread
@@ -139,8 +150,13 @@ def select_commands(
     setup = [command for command in wanted if (command.words, command.folder) not in known]
     missing.update(_list_missing_programs(branches[0], projects, has_program))
     unrun_tests = tracer.list_unrun_tests((*accepted.test, *tests))
-    commands = CommandList(tuple(setup), tuple(tests))
-    return Selection(commands, frozenset(tracer.unread_paths), tuple(sorted(missing)), unrun_tests)
+    return Selection(
+        commands=CommandList(tuple(setup), tuple(tests)),
+        unread_paths=frozenset(tracer.unread_paths),
+        missing_programs=tuple(sorted(missing)),
+        unrun_tests=unrun_tests,
+        hook_versions=tuple(dict.fromkeys(version for candidate in chosen for version in candidate.hook_versions)),
+    )
 
 
 def _list_missing_programs(
@@ -170,7 +186,7 @@ def _list_candidates(
         if any(run.is_test for run in runs) and any(get_program(call) in ("tox", "nox") for call in calls):
             continue
         if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
-            yield _Candidate(check, command, calls, runs, project)
+            yield _Candidate(check, command, calls, runs, tracer.list_hook_versions(calls, branch), project)
 
 
 def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:

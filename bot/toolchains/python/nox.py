@@ -5,12 +5,11 @@ import re
 from collections.abc import Iterator, Mapping
 
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.environments import UNKNOWN, Environment
+from bot.toolchains.python.environments import UNKNOWN, Environment, add_possible_rewrite
 
 NOX_FILE = "noxfile.py"
 _MAX_DEPTH = 4
 _MAX_WORDS = 100
-_REWRITING_OPTIONS = ("--fix", "--fix-only", "--write", "--write-changes", "--in-place")
 
 
 def read_nox_sessions(text: str) -> dict[str, Environment]:
@@ -56,11 +55,8 @@ def _read_session(
             elif name in ("run", "run_always", "run_install") and words:
                 commands.append(words)
                 variables = _read_variables(call, values) | variables
-    # Such an option may get into a call in a way that is not followed here.
     written = {node.value for function in reached for node in ast.walk(function) if isinstance(node, ast.Constant)}
-    if commands and (options := [option for option in _REWRITING_OPTIONS if option in written]):
-        commands.append((*commands[-1], *options))
-    return Environment(tuple(commands), tuple(requirements), variables=variables)
+    return Environment(add_possible_rewrite(commands, written), tuple(requirements), variables=variables)
 
 
 def _get_name(node: ast.expr) -> str:

@@ -26,8 +26,6 @@ _PYTEST_SECTION = re.compile(r"^\[(?:tool[.:])?pytest\b|^pytest\.", re.MULTILINE
 _DEPENDENCY_KEYS = ("deps", "extras", "dependency_groups", "requires")
 _PYTEST_OPTIONS = ("--cov", "--ignore", "--deselect", "--rootdir", "-c", "-k", "-m", "-o", "-p")
 _FILE_PATTERNS = re.compile(r"\bpython_files *= *(\[[^\]]*|.*(?:\n[ \t]+.+)*)")
-_RUFF_FIXES = re.compile(r"^fix(?:-only)? *= *true", re.MULTILINE)
-_CODESPELL_WRITES = re.compile(r"^write-changes *=(?! *false)", re.MULTILINE)
 _TEST_CONTENT = re.compile(
     r"^[ \t]*(?:(?:async )?def test|class Test|assert\b)|\b(?:unittest|pytest|TestCase)\b", re.MULTILINE
 )
@@ -143,21 +141,6 @@ def _list_environment_calls(
             yield Call(words, call.folder if UNKNOWN in folder else call.locate(folder))
 
 
-def _follow_ruff(call: Call, files: CommitFiles) -> Iterator[Step]:
-    """Yield the call that rewrites files, if the settings make that of a plain ``ruff check``."""
-    if "check" in call.words and not {"--no-fix", "--diff", "--fix"} & {*call.words}:
-        texts = [files.read_text(call.locate(name)) for name in ("pyproject.toml", "ruff.toml", ".ruff.toml")]
-        if any(map(_RUFF_FIXES.search, texts)):
-            yield Call((*call.words, "--fix"), call.folder, is_guess=True)
-
-
-def _follow_codespell(call: Call, files: CommitFiles) -> Iterator[Step]:
-    """Yield the call that rewrites files, if the settings make that of a plain ``codespell``."""
-    texts = [files.read_text(call.locate(name)) for name in ("pyproject.toml", "setup.cfg", ".codespellrc")]
-    if "-w" not in call.words and any(map(_CODESPELL_WRITES.search, texts)):
-        yield Call((*call.words, "-w"), call.folder, is_guess=True)
-
-
 def _refine_role(path: str, role: FileRole, change: Change, _calls: Collection[Call]) -> FileRole:
     is_added = path not in change.before.paths
     if role is FileRole.TEST and path.endswith(".py"):
@@ -222,8 +205,6 @@ PYTHON_SUITE = SuiteConventions(
         "unittest": _follow_unittest,
         "tox": _follow_tox,
         "nox": _follow_nox,
-        "ruff": _follow_ruff,
-        "codespell": _follow_codespell,
     },
     package_manifests=("pyproject.toml", "setup.py", "requirements.txt"),
     tools=(

@@ -1,11 +1,12 @@
 """Reads the environments of tox from its settings, in INI or TOML."""
 
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from itertools import islice
+from itertools import combinations, islice
 
-from bot.toolchains.python.environments import UNKNOWN, Environment, split_words
+from bot.basics.frozen import replace
+from bot.toolchains.python.environments import UNKNOWN, Environment, add_possible_rewrite, split_words
 from bot.toolchains.suites.settings import parse_ini
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
@@ -16,6 +17,8 @@ _MAX_LENGTH = 10_000
 _MAX_DEPTH = 6
 """The limits that end the reading of settings which refer to themselves."""
 _COMMAND_KEYS = ("commands_pre", "commands", "commands_post")
+_MACHINE_FACTORS = ("linux", "darwin", "win32", "cygwin", "x86_64", "amd64", "arm64", "aarch64")
+"""The factors that tox adds to each environment on a machine of that kind."""
 _CONDITION = re.compile(r"([\w.!{},-]+(?:, [\w.!{},-]+)*):(?:\s+|$)")
 _SUBSTITUTION = re.compile(r"\{([^{}]*)\}")
 _KNOWN_VALUES = {
@@ -56,7 +59,12 @@ def _read_ini(text: str) -> dict[str, Environment]:
         for name in _expand_names(title.removeprefix("testenv:"))
     }
     names = [*_expand_names(get_text(core, "env_list") or get_text(core, "envlist")), *titles][:_MAX_NAMES]
-    return {name: _read_ini_environment(sections, name, titles.get(name, "")) for name in dict.fromkeys((*names, "py"))}
+    named = [factor for factor in _MACHINE_FACTORS if factor in text]
+    machines = [*combinations(named, 1), *combinations(named, 2)]
+    return {
+        name: _read_ini_environment(sections, name, titles.get(name, ""), machines)
+        for name in dict.fromkeys((*names, "py"))
+    }
 
 
 def _expand_names(text: str) -> list[str]:
@@ -76,9 +84,16 @@ def _expand_names(text: str) -> list[str]:
     return [*islice((name for item in written for name in expand(item[:200])), _MAX_NAMES)]
 
 
-def _read_ini_environment(sections: Table, name: str, title: str) -> Environment:
+def _read_ini_environment(sections: Table, name: str, title: str, machines: Iterable[Sequence[str]]) -> Environment:
+    """Return an environment as it is everywhere, followed by the commands that only one of ``machines`` runs."""
     factors = name.split("-")
+    usual = _read_for_factors(sections, title, factors)
+    variants = (_read_for_factors(sections, title, (*factors, *machine)) for machine in machines)
+    further = dict.fromkeys(words for variant in variants for words in variant.commands if words not in usual.commands)
+    return replace(usual, commands=(*usual.commands, *further))
 
+
+def _read_for_factors(sections: Table, title: str, factors: Collection[str]) -> Environment:
     @cache
     def read_setting(section: str, key: str) -> str:
         inherited = as_table(sections, "testenv") if section.startswith("testenv") else {}
@@ -156,8 +171,11 @@ def _read_toml_environment(settings: Table, name: str) -> Environment:
 
     commands = (list_texts(command) for key in _COMMAND_KEYS for command in _list_items(settings, own.get(key)))
     variables = {key: list_texts([value]) for key, value in as_table(own, "set_env").items()}
+    known = [*filter(None, (tuple(filter(None, words)) for words in commands))]
+    # Conditions, such as one on the platform, are not evaluated.
+    conditional = re.findall(r"--[\w-]+", str([own.get(key) for key in _COMMAND_KEYS]))
     return Environment(
-        commands=tuple(filter(None, (tuple(filter(None, words)) for words in commands))),
+        commands=add_possible_rewrite(known, conditional),
         requirements=_split_requirements(list_texts(own.get("deps"))),
         extras=list_texts(own.get("extras")),
         groups=list_texts(own.get("dependency_groups")),

@@ -19,6 +19,7 @@ _ENTRIES_BY_HOOK = {
     **{name: name for name in ("eslint", "stylelint", "markdownlint", "markdownlint-cli2", "shellcheck")},
 }
 """The hooks of other repositories that rewrite no file unless their arguments say so. ecos cannot read any other."""
+_REVISION = re.compile(r"[\w.+/@-]{1,64}")
 _FILE_OPTIONS = ("-f", "--file", "--makefile", "--justfile")
 _FOLDER_OPTIONS = ("-C", "--directory", "--working-directory")
 _INCLUDE = re.compile(r"^(?:[-s]?include|import\??) +(.+)", re.MULTILINE)
@@ -85,10 +86,17 @@ def follow_pre_commit(call: Call, files: CommitFiles) -> Iterator[Step]:
             yield from split_calls(" ".join(map(str, (start, entry, *as_list(hook.get("args"))))), call.folder)
 
 
+def list_hook_versions(call: Call, files: CommitFiles) -> list[tuple[str, str]]:
+    """Return the id and the ``rev`` of each hook that ``call`` of pre-commit names, unless it is a local one."""
+    hooks = _list_hooks(files.read_text(call.locate(PRE_COMMIT_FILE)))
+    versions = ((get_text(hook, "id"), get_text(hook, "rev")) for hook in hooks)
+    return [(name, rev) for name, rev in versions if name in call.words and _REVISION.fullmatch(rev)]
+
+
 def _list_hooks(text: str) -> list[Table]:
-    """Return the hooks of pre-commit that run before a commit, and whose command ecos knows."""
+    """Return the hooks of pre-commit that run before a commit and whose command ecos knows, with their ``rev``."""
     hooks = [
-        hook
+        {**hook, "rev": source.get("rev")}
         for source in map(as_table, as_list(parse_yaml(text).get("repos")))
         for hook in map(as_table, as_list(source.get("hooks")))
         if source.get("repo") == "local" or get_text(hook, "id") in _ENTRIES_BY_HOOK

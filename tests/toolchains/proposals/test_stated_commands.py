@@ -4,7 +4,7 @@ import pytest
 
 from bot.cli.agents.run_tests import confirm_test_proposals
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.profiles.proposed_tests import ProposedTests, describe_unrun_tests
+from bot.runner.profiles.proposed_tests import ProposedTests, describe_selection, describe_unrun_tests
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.proposals.selection import CommandList
 from tests.toolchains.proposals.harness import list_setup, list_tests, propose, select, write_package
@@ -222,3 +222,61 @@ def test_person_sees_the_variables_that_the_repository_states(tmp_path, capsys):
 )
 def test_linter_that_rewrites_files_by_a_detour_is_not_proposed(texts):
     assert list_tests(SHOP | texts) == [PYTHON + "pytest -q"]
+
+
+def write_lint(commands):
+    return {"tox.ini": f"[testenv:lint]\ncommands =\n {commands}"}
+
+
+FIXES = {"ruff.toml": "fix = true"}
+IF_LINUX = '{replace = "if", condition = "factor.linux", then = ["--fix"], else = [], extend = true}'
+
+
+@pytest.mark.parametrize(
+    ("texts", "is_proposed"),
+    [
+        (write_lint("ruff .") | FIXES, False),
+        (write_lint("python -m ruff check src") | FIXES, False),
+        (write_lint("uvx ruff@0.6.9 check") | FIXES, False),
+        (write_lint("ruff check") | {"pyproject.toml": "[tool]\n  ruff = {fix=true}"}, False),
+        (write_lint("ruff check --config qa/ruff.toml") | {"qa/ruff.toml": "fix = true"}, False),
+        (write_lint("ruff check --config fix=true"), False),
+        (write_lint("ruff check") | {"ruff.toml": 'extend = "a.toml"', "a.toml": "fix = true"}, False),
+        ({"api/tox.ini": write_lint("ruff check")["tox.ini"], "api/setup.py": ""} | FIXES, False),
+        (write_lint("ruff check --no-fix") | {"ruff.toml": "fix-only = true"}, False),
+        (write_lint("ruff check --add-noqa"), False),
+        (write_lint("ruff check --no-fix") | FIXES, True),
+        (write_lint("ruff format --check") | FIXES, True),
+        (write_lint("ruff check") | {"ruff.toml": "# fix = true\nshow-fixes = true\nfix = false"}, True),
+        (write_hooks("{id: stylelint}") | {".stylelintrc.json": '{"fix": true}'}, False),
+        (write_hooks("{id: markdownlint-cli2}") | {".markdownlint-cli2.yaml": "fix: true"}, False),
+        (write_lint("flake8\n linux: black ."), False),
+        (write_lint("flake8\n lint-win32: black ."), False),
+        (write_lint("flake8\n darwin-arm64: black ."), False),
+        (write_lint("flake8\n linux: black --check ."), True),
+        ({"tox.toml": f'env.lint.commands = [["ruff", "check", {IF_LINUX}]]'}, False),
+    ],
+)
+def test_linter_is_not_proposed_if_its_settings_or_some_platform_let_it_rewrite_files(texts, is_proposed):
+    assert bool(list_tests(texts, programs="tox pre-commit")) == is_proposed
+
+
+def test_tests_get_nothing_that_tox_states_for_one_platform():
+    tox = "[testenv]\ndeps = win32: pywin32\ncommands =\n win32: pytest -k windows\n !win32: pytest tests"
+
+    assert list_tests(SHOP | {"tox.ini": tox}) == [f"{PYTHON}pytest -q tests"]
+    assert "pywin32" not in list_setup(SHOP | {"tox.ini": tox})[-1]
+
+
+@pytest.mark.parametrize(
+    ("programs", "sentence"),
+    [
+        ("uvx", "In a/shop, pre-commit installs what .pre-commit-config.yaml states: now ruff v1."),
+        ("pre-commit", "In a/shop, pre-commit installs what .pre-commit-config.yaml states: now ruff v1."),
+        ("python", "a/shop has checks that need pre-commit, which is not on the PATH."),
+    ],
+)
+def test_proposal_says_where_the_version_of_a_hook_comes_from(programs, sentence):
+    selection = select(write_hooks("{id: ruff}", "{id: mypy, stages: [manual]}"), programs=programs)
+
+    assert [*describe_selection("a/shop", selection, ())] == [sentence]
