@@ -5,12 +5,12 @@ People write them by hand, and often not as valid YAML. So it reads only ``key: 
 
 import re
 
+from bot.basics.front_matter import find_front_matter
 from bot.basics.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
-_FRONT_MATTER_BLOCK = compile_lazily(
-    r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,600}?)---[ \t]*\r?$", re.MULTILINE
-)
+_FIRST_FIELD = compile_lazily(r"(?:#.*\n)*[a-z_][\w-]*:")
+_MAX_LINES = 600
 _FIELD = compile_lazily(r"^(?P<key>\w[\w-]*):[ \t]*(?P<value>.*(?:\n[ \t-].*)*)", re.MULTILINE)
 _YAML_SYNTAX = compile_lazily(r"^\s*(?:- |[>|][-+]?\s*$)|\s#\s.*")
 """Matches the parts of a value's line that are only syntax: a list dash, a block indicator or a comment."""
@@ -55,11 +55,15 @@ def read_front_matter(source: str) -> FrontMatter:
     opening = source.find("---", 0, _MAX_START_OFFSET)
     if opening < 0 or re.search(r"^#+ ", source[:opening], re.MULTILINE):
         return FrontMatter()
-    block = _FRONT_MATTER_BLOCK.match(source, source.rfind("\n", 0, opening) + 1)
-    if block is None:
+    start = source.rfind("\n", 0, opening) + 1
+    block = find_front_matter(source, start)
+    if block is None or block.end_offset is None:
         return FrontMatter()
-    front_matter = FrontMatter(range(*block.span()))
-    for field_match in _FIELD.finditer(source, *block.span("fields")):
+    # Prose between two rules, such as "Note: …", may have steps, which would be lost.
+    if not _FIRST_FIELD.match(block.text) or block.text.count("\n") > _MAX_LINES:
+        return FrontMatter()
+    front_matter = FrontMatter(range(start, block.end_offset))
+    for field_match in _FIELD.finditer(source, block.text_offset, block.text_offset + len(block.text)):
         key = field_match["key"].lower()
         rows = (_YAML_SYNTAX.sub("", row).strip(" \t\r\"'") for row in field_match["value"].split("\n"))
         front_matter.values[key] = [row for row in rows if row not in ("", "[]", "null", "~")]

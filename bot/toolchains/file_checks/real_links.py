@@ -9,7 +9,7 @@ from functools import cache
 
 from markdown_it import MarkdownIt
 
-from bot.toolchains.file_checks.front_matter import find_front_matter
+from bot.basics.front_matter import find_front_matter
 from bot.toolchains.file_checks.link_targets import TARGET
 
 _MARK = "ecos-link-"
@@ -26,7 +26,7 @@ def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
     # The parser knows no lines inside of a paragraph. So each place gets a target of its own.
     places: dict[str, tuple[str, int]] = {}
     front_matter = find_front_matter(text)
-    position = text.index("\n") + 1 + len(front_matter.text) if front_matter else 0
+    position = front_matter.text_offset + len(front_matter.text) if front_matter else 0
     line = text.count("\n", 0, position) + 1
     pieces = []
     for match in TARGET.finditer(text, position):

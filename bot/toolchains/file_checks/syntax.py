@@ -14,7 +14,7 @@ from xml.parsers import expat
 
 import yaml
 
-from bot.toolchains.file_checks.front_matter import find_front_matter
+from bot.basics.front_matter import find_front_matter
 from bot.toolchains.file_checks.text_file import BeyondLimits, TextFile, get_suffix, is_markdown
 
 MAX_PYTHON_CHARS = 1_000_000
@@ -67,7 +67,7 @@ def _find_fault(file: TextFile, *, had_front_matter: bool) -> SyntaxFault | None
 def _parse_front_matter(file: TextFile, *, is_expected: bool) -> SyntaxFault | None:
     if (front_matter := find_front_matter(file.text, is_expected=is_expected)) is None:
         return None
-    if not front_matter.is_closed:
+    if front_matter.end_offset is None:
         return SyntaxFault(1, "the front matter has no closing line")
     return _PARSERS_BY_SUFFIX[front_matter.suffix](TextFile(file.path, f"\n{front_matter.text}"))
 
