@@ -1,5 +1,6 @@
 """Checks and tests the work in a workspace, has it reviewed, and publishes it."""
 
+import dataclasses
 import time
 
 from bot.basics.errors import Outage
@@ -17,6 +18,7 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.push_errors import ContentRefused, WorkflowsUnapproved
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
+from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import (
     build_commit_message,
@@ -145,13 +147,7 @@ class WorkJudge:
         needs_only_tests = self._needs_only_tests(changes)
         message = build_commit_message(self._parts, job, workspace)
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
-        passed = await self._tester.test_commit(
-            workspace, commit or changes.commit, surroundings, is_built=bool(commit)
-        )
-        if job.tries_pins and isinstance(passed, PassedWork):
-            passed = (
-                await try_repaired_pins(self._parts, job, workspace, commit or changes.commit, surroundings) or passed
-            )
+        passed = await self._test_commit(workspace, commit or changes.commit, surroundings, is_built=bool(commit))
         if isinstance(passed, AttemptResult):
             return None if await self._round.take_back(workspace, passed.detail) else passed
         self._round.keep_mend()
@@ -183,19 +179,44 @@ class WorkJudge:
             merged_onto=workspace.head_commit if is_clean_merge else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
         )
+        return await self._deliver(
+            workspace, changes, context, commit, dataclasses.replace(passed, proof=proof), is_idle=is_idle
+        )
+
+    async def _test_commit(
+        self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool
+    ) -> PassedWork | AttemptResult:
+        """Test ``commit``, and also with moved pins if the job asks for that. Return a result if either fails."""
+        passed = await self._tester.test_commit(workspace, commit, surroundings, is_built=is_built)
+        if self._job.tries_pins and isinstance(passed, PassedWork):
+            return await try_repaired_pins(self._parts, self._job, workspace, commit, surroundings) or passed
+        return passed
+
+    async def _deliver(
+        self,
+        workspace: Workspace,
+        changes: CheckedChanges,
+        context: ContextReport,
+        commit: str,
+        passed: PassedWork,
+        *,
+        is_idle: bool,
+    ) -> AttemptResult | None:
+        """Tell the bot of the work that has ``passed``, and publish it. Return None if it must be judged again."""
+        job = self._job
         report = build_report(
             self._parts,
             job,
             workspace,
-            proof,
-            commit=own_commit,
+            passed.proof,
+            commit=commit or workspace.published_commit,
             stand_ins=passed.surroundings.stand_ins,
             only_in_workspace=passed.only_in_workspace,
         )
         result = AttemptResult(
             AgentAttemptEnding.PULL_REQUEST,
             detail="",
-            leaves_requests_open=proof.broke_off or is_idle or self._repeats_idle_push(workspace, changes),
+            leaves_requests_open=passed.proof.broke_off or is_idle or self._repeats_idle_push(workspace, changes),
             delivered=describe_delivery(self._parts, job, workspace, report),
             passed=self._describe_pass(workspace, commit or workspace.head_commit, passed),
         )
