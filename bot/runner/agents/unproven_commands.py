@@ -33,13 +33,11 @@ class UnprovenCommands:
             (self.folder / _name_mark(repository, command)).touch()
 
     def discard(self, repository: str, commands: Iterable[ProjectCommand]) -> None:
-        """Remove the marks of ``commands``, since they have worked or are no longer accepted."""
+        """Remove the marks of ``commands``, since they have worked or are no longer accepted. Raises OSError."""
         if self.folder is None:
             return
         for command in commands:
-            # A runner in a container may only read its settings.
-            with suppress(OSError):
-                remove_file(self.folder / _name_mark(repository, command))
+            remove_file(self.folder / _name_mark(repository, command))
 
     def remember_found(self, repository: str, commands: Iterable[ProjectCommand]) -> None:
         """Remember what an agent's search has found, since a person may accept it by typing it."""

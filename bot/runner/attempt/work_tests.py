@@ -22,7 +22,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import Baseline, prepare_base_before_plan, recall_base, run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
-from bot.runner.testing.comparison import NewFailure, compare_runs
+from bot.runner.testing.comparison import NewFailure, compare_runs, makes_work_wait
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner.testing.judging import CommitJudge, Judgement
@@ -101,7 +101,7 @@ class WorkTester:
         if self._parts.profile.tests_first or self._job.commits_before_plan:
             return ""
         run = await self._recall_start(workspace, self._find_branch_tip(workspace))
-        return describe_known_failures(run) if run and not run.makes_work_wait else ""
+        return describe_known_failures(run) if run and not makes_work_wait(run) else ""
 
     async def test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool

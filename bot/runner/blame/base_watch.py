@@ -16,6 +16,7 @@ from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
+from bot.runner.testing.comparison import makes_work_wait
 from bot.runner.testing.wording import explain_failed_run
 from bot.runner_api import runs
 from bot.runner_api.operations import BASE
@@ -134,7 +135,7 @@ class BaseBranchWatcher:
         with_tests = not (parts.profile.tests_first or base.with_stand_ins)
         run = await run_suite_on_base(parts, base, log, with_tests=with_tests)
         stage: Literal["setup-failed", "base-failed"] | None = None
-        if run.makes_work_wait:
+        if makes_work_wait(run):
             stage = "setup-failed" if run.set_up_failure else "base-failed"
             detail = (
                 f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. "
@@ -153,4 +154,4 @@ class BaseBranchWatcher:
             detail = f"{name} no longer waits: work can be compared with {base.branch}, although something fails there."
         await parts.bot.call(BASE, runs.BaseReport(parts.profile.name, self._runner, name, stage))
         parts.report(RunnerEvent(event="notice", detail=detail))
-        return not run.makes_work_wait
+        return stage is None

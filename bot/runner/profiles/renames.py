@@ -12,7 +12,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.basics.errors import EcosError
+from bot.basics.errors import EcosError, Misconfigured, Outage
 from bot.basics.vocabulary import RepoId
 from bot.config.settings import read_settings
 from bot.messaging.jsonrpc import Nothing
@@ -78,13 +78,22 @@ def follow_renames(names: RepositoryNames, environment: Mapping[str, str]) -> li
 async def follow_renames_of_bot(
     bot: BotConnection, environment: Mapping[str, str], tell: Callable[[str], None]
 ) -> None:
-    """Move the accepted commands to the names that ``bot`` knows. One that is silent or too old changes nothing."""
-    with suppress(EcosError):
+    """Move the accepted commands to the names that ``bot`` knows. One that is down or too old changes nothing."""
+    try:
         if not await asyncio.to_thread(load_accepted_tests, environment):
             return
+    except Misconfigured:  # Whoever loads a profile reports that.
+        return
+    try:
         names = await bot.call(REPOSITORY_NAMES, Nothing())
-        for sentence in await asyncio.to_thread(follow_renames, names, environment):
-            tell(sentence)
+    except Outage:  # The connection reports that.
+        return
+    except EcosError as error:
+        if "has no method" not in str(error):
+            tell(f"Accepted commands cannot follow renamed repositories until the bot gives their names: {error}")
+        return
+    for sentence in await asyncio.to_thread(follow_renames, names, environment):
+        tell(sentence)
 
 
 async def keep_following_renames(

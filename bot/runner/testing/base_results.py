@@ -14,6 +14,7 @@ from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.comparison import makes_work_wait
 from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult
@@ -105,7 +106,7 @@ def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfil
         test,
         commands=(*set_up, *tests),
         can_be_compared=run.can_be_compared,
-        fails_only_proposals=not (run.can_be_compared or run.makes_work_wait),
+        fails_only_proposals=not (run.can_be_compared or makes_work_wait(run)),
     )
     if run.has_passed:
         return replace(test, outcome="no-test" if run.report.had_no_test else "passed")

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import inspect_files
@@ -38,6 +39,18 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     if run.names_its_failures:
         return replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
     return run
+
+
+def record_proven_command(job: LaunchJob, command: ProjectCommand) -> None:
+    """Remember that the proposal ``command`` has worked, or say in the log why that is impossible."""
+    try:
+        job.profile.unproven.discard(job.repository, (command,))
+    except OSError as error:  # A runner in a container may only read its settings.
+        add_to_log(
+            job.log,
+            f"`{job.format_for_people(command)}` has worked, but still counts as a proposal, for which no work waits. "
+            f"Delete {error.filename}, which ecos could not do: {error.strerror}",
+        )
 
 
 async def inspect_runs(job: LaunchJob, git: Git, commit: str, runs: Sequence[CommandRun]) -> tuple[CommandRun, ...]:

@@ -15,11 +15,11 @@ from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_o
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.testing.command_runs import inspect_runs, run_command
+from bot.runner.testing.command_runs import inspect_runs, record_proven_command, run_command
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
-from bot.runner.testing.second_try import combine_tries
+from bot.runner.testing.second_try import combine_tries, select_commands_to_repeat
 from bot.runner.testing.set_up import run_set_up
 from bot.toolchains.project_command import ProjectCommand
 
@@ -58,13 +58,11 @@ class CommitTester:
     async def try_again(self, target: CheckoutTarget, surroundings: Surroundings, first: SuiteRun) -> SuiteRun:
         """Repeat the failed run ``first`` with no other run of the repository beside it, and combine both.
 
-        The checkout is new, since a test may pass on what its failed try left behind. The commands before a
-        failed one run again too, since it may need what they build.
+        The checkout is new, since a test may pass on what its failed try left behind.
         """
         commands = self._list_test_commands(target)
         if first.failed_commands and first.has_set_up_worked:
-            last_failed = first.failed_commands[-1].command
-            commands = commands[: commands.index(last_failed) + 1]
+            commands = select_commands_to_repeat(first)
         add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")
         return combine_tries(first, await self._run(target, surroundings, commands, is_alone=True))
 
@@ -127,8 +125,9 @@ class CommitTester:
                     runs += [await run_command(job, command) for command in commands]
         except BuildFailed as error:
             return SuiteRun(set_up_failure=error.failure)
-        proven = (run.command for run in runs if run.is_unproven and run.checks_something)
-        self.parts.profile.unproven.discard(target.base.repository, proven)
+        for run in runs:
+            if run.is_unproven and run.checks_something:
+                record_proven_command(job, run.command)
         inspected = await inspect_runs(job, self._get_clone(target).git, target.commit, runs)
         return SuiteRun(inspected, lacks_links=set_up.lacks_links)
 

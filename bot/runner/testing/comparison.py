@@ -95,6 +95,11 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
     )
 
 
+def makes_work_wait(base: SuiteRun) -> bool:
+    """Return whether a repository waits for its ``base``: even work that changes nothing could not be compared."""
+    return not compare_runs(base, base).is_possible
+
+
 def _follow_moved_tests(earlier: CommandRun, run: CommandRun) -> CommandRun:
     """Return ``earlier`` with the names that its failed tests have in ``run``, if only their lines have changed."""
     names_by_identity: defaultdict[str, deque[str]] = defaultdict(deque)

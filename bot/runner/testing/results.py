@@ -110,13 +110,6 @@ class SuiteRun:
         """Whether other runs can be held against this one."""
         return self.has_passed or any(run.can_be_compared for run in self.commands)
 
-    @property
-    def makes_work_wait(self) -> bool:
-        """Whether a repository waits if this is the run of its base. A proposal that never worked guards nothing."""
-        if self.set_up_failure:
-            return True
-        return not self.can_be_compared and not all(run.is_unproven for run in self.failed_commands)
-
     def list_idle_commands(self) -> list[CommandRun]:
         """List the failed linters and set-up commands, if tests or a build check the work all the same."""
         if not any(run.checks_something and not run.is_lint for run in self.commands):

@@ -1,15 +1,25 @@
-"""Combines two tries of the same commands on the same commit. Pure."""
+"""Chooses the commands that get a second try on the same commit, and combines both tries. Pure."""
 
 from collections import Counter
 from dataclasses import replace
 
 from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.toolchains.project_command import ProjectCommand
+
+
+def select_commands_to_repeat(first: SuiteRun) -> list[ProjectCommand]:
+    """Return the failed commands of ``first``, and those before them whose products they may need."""
+    failed = first.failed_commands
+    runs = first.commands[: first.commands.index(failed[-1]) + 1]
+    if all(run.is_lint for run in failed):  # A linter may need a build, but no tests and no other linter.
+        return [run.command for run in runs if not (run.has_passed and (run.is_lint or run.report.counts))]
+    return [run.command for run in runs]
 
 
 def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
     """Return a run in which only that fails which has failed twice. The rest is named as unsteady.
 
-    ``second`` may lack the commands after the last that failed in ``first``.
+    ``second`` may lack commands that passed in ``first``.
     """
     if not first.has_set_up_worked:
         return second

@@ -7,6 +7,7 @@ from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.testing.command_runs import record_proven_command
 from bot.toolchains.project_command import ProjectCommand
 
 
@@ -41,7 +42,7 @@ async def run_set_up(job: LaunchJob, surroundings: Surroundings, skipped: Collec
             if job.link.commands and not command.folder:
                 return SetUpRun(unproven_failures=tuple(unproven_failures), lacks_links=True)
         else:
-            job.profile.unproven.discard(job.repository, (accepted,))
+            record_proven_command(job, accepted)
     return SetUpRun(unproven_failures=tuple(unproven_failures))
 
 

@@ -1,11 +1,14 @@
 """Accepted commands stay with their repository, whatever its name is."""
 
+from types import SimpleNamespace
+
 import pytest
 
+from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
-from bot.runner.profiles.renames import follow_renames, plan_renames
+from bot.runner.profiles.renames import follow_renames, follow_renames_of_bot, plan_renames
 from bot.runner_api.repository_names import RepositoryNames
 from bot.toolchains.project_command import ProjectCommand
 
@@ -60,3 +63,18 @@ def test_ids_of_another_github_move_nothing(environment):
     simulated = {**environment, "ECOS_GITHUB_API_URL": "http://127.0.0.1:8030/api"}
 
     assert follow_renames(RepositoryNames({"noor/lib": 1}, {}), simulated) == []
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("error", "is_told"),
+    [(Misconfigured("The token has expired"), True), (UserMistake("It has no method"), False), (Outage("down"), False)],
+)
+async def test_refused_call_for_the_names_is_told_unless_the_bot_is_old_or_down(environment, error, is_told):
+    async def refuse(*_):
+        raise error
+
+    told = []
+    await follow_renames_of_bot(SimpleNamespace(call=refuse), environment, told.append)
+
+    assert [str(error) in sentence for sentence in told] == [True] * is_told

@@ -15,6 +15,8 @@ from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner.testing import command_runs, commit_tests
 from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.comparison import makes_work_wait
+from bot.runner.testing.second_try import select_commands_to_repeat
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import CommitFiles
 from bot.toolchains.toolchain import Link, ProjectFiles
@@ -81,7 +83,7 @@ async def test_proposals_that_have_never_worked_make_no_work_wait(monkeypatch, t
     assert [(row.label, row.is_set_up) for row in run.failed_commands] == [
         (name, name == "install") for name in endings
     ]
-    assert (run.has_passed, run.can_be_compared, run.makes_work_wait) == (False, False, False)
+    assert (run.has_passed, run.can_be_compared, makes_work_wait(run)) == (False, False, False)
 
 
 @pytest.mark.parametrize("failing", [["install"], ["build", "test", "lint"]])
@@ -89,7 +91,7 @@ async def test_proposal_that_has_worked_once_makes_work_wait_when_it_fails(monke
     tester = build_tester(monkeypatch, tmp_path, {name: ["exited", "silent"] for name in failing}, are_proposed=True)
 
     assert (await tester.run(HEAD, SURROUNDINGS)).has_passed
-    assert (await tester.run(HEAD, SURROUNDINGS)).makes_work_wait
+    assert makes_work_wait(await tester.run(HEAD, SURROUNDINGS))
 
 
 async def test_nothing_is_linked_or_tested_after_an_unproven_installation_has_failed(monkeypatch, tmp_path):
@@ -134,3 +136,22 @@ async def test_command_that_fails_on_the_base_for_lack_of_its_project_excuses_no
     run = await baseline.run_for_work(ProjectFiles(paths=("web/a.js",)), not_before=0)
 
     assert bool(run.failed_commands) is is_excuse
+
+
+@pytest.mark.parametrize(("tests", "repeated"), [("+a", "build ruff"), ("+a -b", "build test mypy ruff")])
+def test_tests_that_have_passed_are_not_repeated_for_a_linter(tests, repeated):
+    first = build_run(build="", test=tests, mypy="lint", ruff="! lint", docs="")
+
+    assert [command.words[0] for command in select_commands_to_repeat(first)] == repeated.split()
+
+
+async def test_mark_that_cannot_be_removed_stops_no_run_and_is_named_in_its_log(monkeypatch, tmp_path):
+    tester = build_tester(monkeypatch, tmp_path, {}, are_proposed=True)
+    marks = [*(tmp_path / "unproven").iterdir()]
+    for mark in marks:
+        mark.unlink()
+        mark.mkdir()
+
+    assert (await tester.run(HEAD, SURROUNDINGS)).has_passed
+    assert "`install` has worked, but still counts as a proposal" in tester.log.read_text()
+    assert all(mark.name in tester.log.read_text() for mark in marks)

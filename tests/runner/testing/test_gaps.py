@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.runner.testing.comparison import compare_runs
+from bot.runner.testing.comparison import compare_runs, makes_work_wait
 from bot.runner.testing.judging import Judgement
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.numbered_tests import identify_numbered_tests
@@ -41,7 +41,7 @@ def test_command_that_fails_on_both_sides_is_a_gap_or_a_note(commands, unchecked
     comparison = compare_runs(run, run)
 
     assert (list_labels(comparison.unchecked), list_labels(comparison.idle)) == (unchecked, idle)
-    assert (comparison.is_acceptable, run.makes_work_wait) == (is_acceptable, not is_acceptable)
+    assert (comparison.is_acceptable, makes_work_wait(run)) == (is_acceptable, not is_acceptable)
 
 
 @pytest.mark.parametrize(
