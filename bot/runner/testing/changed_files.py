@@ -4,6 +4,7 @@ The rules are in ``bot/toolchains/file_checks/``.
 """
 
 import asyncio
+import codecs
 import posixpath
 from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
 from contextlib import aclosing
@@ -12,14 +13,14 @@ from typing import NamedTuple
 
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
 from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
-from bot.runner.git.program import Git
+from bot.runner.git.program import Git, split_nul_separated
 from bot.system.limited_process import LimitedProcess, LimitExceeded
 from bot.toolchains.file_checks.contents import check_content
 from bot.toolchains.file_checks.dead_links import FileTree, LinkCheck
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix, is_document
 from bot.toolchains.file_checks.link_targets import strip_delimiters
 from bot.toolchains.file_checks.real_links import locate_real_links
-from bot.toolchains.file_checks.text_file import BeyondLimits, decode_file, is_markdown
+from bot.toolchains.file_checks.text_file import MARKDOWN_SUFFIXES, BeyondLimits, decode_file, is_markdown
 
 MAX_FILE_BYTES = 5_000_000
 MAX_SECONDS_PER_FILE = 10
@@ -64,8 +65,12 @@ async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
         documents = [file for file in files if is_markdown(file.path)]
         if documents or deleted_paths:
             listing = await git("ls-tree", "-r", "-z", commit)
-            links, unchanged = await asyncio.to_thread(_parse_tree, listing, changes)
-            await inspection.check_links(links, [*documents, *unchanged] if deleted_paths else documents)
+            links, headers = await asyncio.to_thread(_parse_tree, listing, changes)
+            if deleted_paths:
+                words = await asyncio.to_thread(lambda: links.gone_words)
+                paths = headers if "" in words else await _search_markdown(git, commit, words)
+                documents += await asyncio.to_thread(_list_unchanged_pages, paths, headers, changes)
+            await inspection.check_links(links, documents)
     faults = inspection.list_faults()
     return FileCheck(
         checked_count=len(inspection.checked - inspection.unchecked),
@@ -73,8 +78,13 @@ async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
         broken_count=len(faults) + inspection.unlisted_count,
         unchecked=tuple(sorted(inspection.unchecked)[:MAX_PROOF_ROWS]),
         unchecked_count=len(inspection.unchecked),
-        changes_only_documents=await asyncio.to_thread(all, map(_changes_document, changes.values())),
+        changes_only_documents=await asyncio.to_thread(are_only_documents, changes.values()),
     )
+
+
+def are_only_documents(changes: Iterable[FileChange]) -> bool:
+    """Return whether none of ``changes`` is to code, or to how code is installed, built or run."""
+    return all(map(_changes_document, changes))
 
 
 class _Inspection:
@@ -191,6 +201,24 @@ async def _read_former_paths(git: Git, before: str, commit: str, changes: Collec
     return former_paths
 
 
+async def _search_markdown(git: Git, commit: str, words: Collection[str]) -> list[str]:
+    """List the Markdown files of ``commit`` that may have one of ``words``. Git finds them quicker than Python."""
+    # No word can be found in UTF-16 or UTF-32, so such a file is found by its byte order mark.
+    marks = (mark.decode(errors="surrogateescape") for mark in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    options = ("--files-with-matches", "-z", "--text", "--fixed-strings", "--no-color", "-f", "-")
+    files = (f":(icase)*{suffix}" for suffix in MARKDOWN_SUFFIXES)
+    output = await git("grep", *options, commit, "--", *files, stdin="\n".join((*words, *marks)), ok=(0, 1))
+    return [name.removeprefix(f"{commit}:") for name in split_nul_separated(output)]
+
+
+def _list_unchanged_pages(
+    paths: Iterable[str], headers: Mapping[str, str], changed: Collection[str]
+) -> list[_Versions]:
+    pages = (path for path in paths if is_markdown(path) and path not in changed)
+    ids = {path: headers[path].rpartition(" ")[2] for path in pages if headers[path].startswith(_FILE_MODE_PREFIX)}
+    return [_Versions(path, object_id, path, object_id) for path, object_id in ids.items()]
+
+
 def _pair_versions(old: FileChange, new: FileChange) -> _Versions:
     old_id = old.old_id if old.old_mode.startswith(_FILE_MODE_PREFIX) else ""
     return _Versions(old.path, old_id, new.path, new.new_id if new.has_content else "")
@@ -200,23 +228,18 @@ def _list_ids(files: Iterable[_Versions]) -> Collection[str]:
     return dict.fromkeys(object_id for file in files for object_id in (file.old_id, file.new_id) if object_id)
 
 
-def _parse_tree(listing: str, changes: Mapping[str, FileChange]) -> tuple[LinkCheck, list[_Versions]]:
-    """Return the check of links for the commit that ``ls-tree`` has listed, and its unchanged Markdown files."""
-    after = {}
-    unchanged = []
-    for row in listing.split("\0")[:-1]:
-        header, _, path = row.partition("\t")
-        after[path] = is_opaque = not header.startswith(_FILE_MODE_PREFIX)
-        if is_markdown(path) and not is_opaque and path not in changes:
-            object_id = header.rpartition(" ")[2]
-            unchanged.append(_Versions(path, object_id, path, object_id))
+def _parse_tree(listing: str, changes: Mapping[str, FileChange]) -> tuple[LinkCheck, dict[str, str]]:
+    """Return the check of links for the commit that ``ls-tree`` has listed, and the mode, type and id of each path."""
+    rows = (row.partition("\t") for row in listing.split("\0")[:-1])
+    headers = {path: header for header, _, path in rows}
+    after = {path: not header.startswith(_FILE_MODE_PREFIX) for path, header in headers.items()}
     before = dict(after)
     for path, change in changes.items():
         if change.is_new:
             del before[path]
         else:
             before[path] = not change.old_mode.startswith(_FILE_MODE_PREFIX)
-    return LinkCheck(FileTree(before), FileTree(after)), unchanged
+    return LinkCheck(FileTree(before), FileTree(after)), headers
 
 
 def _changes_document(change: FileChange) -> bool:

@@ -77,8 +77,8 @@ class LinkCheck:
         return stems if stems.isdisjoint(_INDEX_NAMES) else {*stems, "index"}
 
     @cached_property
-    def _gone_words(self) -> Collection[str]:
-        """Words of which each link to what has gone has one, however it is encoded."""
+    def gone_words(self) -> Collection[str]:
+        """Words of which each link to what has gone has one, however it is encoded. Any text has the empty one."""
         if self._gone_stems is None or len(self._gone_stems) > _MAX_SEARCHED_WORDS:
             return [""]
         return {max(re.split(r"[^a-zA-Z0-9]", stem), key=len) for stem in self._gone_stems}
@@ -88,7 +88,7 @@ class LinkCheck:
 
         They may stand in code or comments.
         """
-        if old == new and not any(word in new.text for word in self._gone_words):
+        if old == new and not any(word in new.text for word in self.gone_words):
             return set()
         links = _list_links(new.text)
         if old == new and (stems := self._gone_stems) is not None:

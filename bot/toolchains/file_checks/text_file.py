@@ -4,6 +4,7 @@ import codecs
 from contextlib import suppress
 from typing import NamedTuple
 
+MARKDOWN_SUFFIXES = (".md", ".markdown", ".mdx")
 UTF8 = "UTF-8"
 LEGACY_ENCODING = "Windows-1252"
 """Stands for each encoding that is no Unicode. They agree on the characters that a syntax consists of."""
@@ -52,4 +53,4 @@ def get_suffix(path: str) -> str:
 
 
 def is_markdown(path: str) -> bool:
-    return path.lower().endswith((".md", ".markdown", ".mdx"))
+    return path.lower().endswith(MARKDOWN_SUFFIXES)

@@ -118,3 +118,19 @@ def test_long_list_of_faults_is_cut_and_counted(tmp_path: Path) -> None:
 
 def test_executable_file_is_no_document(tmp_path: Path) -> None:
     assert not check(tmp_path, {}, {"news": ("100755", "#!/bin/sh\n")}).changes_only_documents
+
+
+@pytest.mark.parametrize("gone", ["rye.md", "é.md"])
+def test_link_to_a_deleted_file_is_found_however_its_page_is_named_and_saved(tmp_path: Path, gone: str) -> None:
+    link = f"\ufeff[a](/{gone})"
+    pages: Files = {
+        "a/b:c.MD": link,
+        "big.markdown": link.encode("utf-16-be"),
+        "little.mdx": link.encode("utf-16-le"),
+        "wide.md": link.encode("utf-32-be"),
+    }
+    others: Files = {"link.md": ("120000", link), "notes.txt": link}
+
+    result = check(tmp_path, {**pages, **others, gone: ""}, {**pages, **others})
+
+    assert [file.path for file in result.broken] == [*pages]
