@@ -1,5 +1,6 @@
 """Tests a commit, and makes the further runs that tell whether a failure is new."""
 
+import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
@@ -7,9 +8,11 @@ from functools import partial
 
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.log import add_to_log
+from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, Baseline, prepare_base
+from bot.runner.testing.changed_files import are_only_documents
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import Comparison, compare_runs
 from bot.runner.testing.results import SuiteRun
@@ -28,6 +31,8 @@ class Judgement:
     comparison: Comparison = Comparison()
     """It is empty if all has passed, or if the set-up has failed."""
     base_run: SuiteRun | None = None
+    needs_no_tests: bool = False
+    """Whether only documents differ from the base, and only proposals that have never worked checked nothing."""
 
     @property
     def is_acceptable(self) -> bool:
@@ -42,6 +47,11 @@ class Judgement:
     def unchecked_commands(self) -> tuple[str, ...]:
         """The commands that have checked nothing, as the bot is told of them."""
         return tuple(run.label[:MAX_COMMAND_CHARS] for run in self.comparison.unchecked[:MAX_UNCHECKED_COMMANDS])
+
+    @property
+    def merge_gaps(self) -> tuple[str, ...]:
+        """The unchecked commands of which a merge must warn."""
+        return () if self.needs_no_tests else self.unchecked_commands
 
     @property
     def has_only_unproven_gaps(self) -> bool:
@@ -68,7 +78,7 @@ class Judgement:
             siblings=surroundings.list_sibling_commits(),
             only_in_workspace=only_in_workspace,
             has_old_failures=self.has_old_failures,
-            unchecked_commands=self.unchecked_commands,
+            unchecked_commands=self.merge_gaps,
             commands_digest=surroundings.commands_digest,
             has_wrapper=surroundings.has_wrapper,
         )
@@ -105,7 +115,15 @@ class CommitJudge:
             await self.tester.remember(self.target, self.surroundings, judgement.run, began)
         if summary := summarize_comparison(judgement.comparison, judgement.run):
             add_to_log(self.tester.log, summary)
-        return judgement
+        return replace(judgement, needs_no_tests=judgement.has_only_unproven_gaps and await self._has_only_documents())
+
+    async def _has_only_documents(self) -> bool:
+        """Return whether the commit differs from its base in documents alone. A stand-in brings other code."""
+        base = self.target.base
+        changes = await read_diff(
+            self.tester.parts.workspaces.get_clone(base.remote).git, base.commit, self.target.commit
+        )
+        return not self.surroundings.stand_ins and await asyncio.to_thread(are_only_documents, changes.values())
 
     async def _compare(self, run: SuiteRun, not_before: float, last_base_run: SuiteRun | None = None) -> Judgement:
         if not run.failed_commands:

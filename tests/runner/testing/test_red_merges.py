@@ -5,6 +5,9 @@ import sys
 import pytest
 
 from bot.lab.runs.scripts import Step
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.unproven_commands import UnprovenCommands
+from bot.toolchains.project_command import place_in_root
 from tests.runner.merge_tests_harness import open_morning
 from tests.runner.pins.harness import APP_ISSUE, PLAN
 from tests.toolchains.kits.submodules import SubmoduleKit
@@ -42,6 +45,20 @@ async def test_old_failure_lets_a_harmless_merge_through_and_no_other(morning, t
     note = morning.lab.comments(breaking)[-1]
     assert ("test_place" in note, "test_old" in note) == (True, False)
     assert await morning.merge(harmless) == ["merged"]
+
+
+@long
+async def test_proposal_that_never_worked_is_a_gap_in_the_merge_of_code_and_not_of_documents(morning, tmp_path):
+    commands = place_in_root(("false",))
+    unproven = UnprovenCommands(tmp_path / "unproven")
+    unproven.add("shop/api", commands)
+    morning.machine.configure(test=(), accepted={"shop/api": RepositorySteps(test=commands)}, unproven=unproven)
+    await morning.offer_tests()
+
+    assert await morning.merge(await morning.open_by_hand({"notes.md": "Rye\n"})) == ["merged"]
+    code = await morning.open_by_hand({"shop.py": ""})
+    assert await morning.merge(code) != ["merged"]
+    assert "`false` says nothing about this work" in morning.lab.comments(code)[-1]
 
 
 @long

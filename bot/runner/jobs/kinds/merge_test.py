@@ -103,7 +103,7 @@ class _MergeTestRun:
             siblings=tuple(self._merger.files[1:]),
             has_stand_ins=self._has_stand_ins,
             has_old_failures=self._accepted.has_old_failures,
-            unchecked_commands=self._accepted.unchecked_commands,
+            unchecked_commands=self._accepted.merge_gaps,
             new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
             new_failure_count=len(self._new_failures),
             rehearsal=self._rehearsal,
