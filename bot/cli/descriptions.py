@@ -67,10 +67,13 @@ DESCRIPTIONS = {
         The work is kept. No agent starts there again until you run `ecos release ITEM`.
     """,
     "repair": """
-        Send ITEM, a pull request that an agent opened or one of its issues, back to an agent.
+        Have an agent repair ITEM, a pull request or one of its issues.
 
         Say in your own WORDS what the agent should change. If ITEM is a plan, its planner sends them to the issues
         concerned, proposes new issues, or replies.
+
+        On a pull request that a person opened, the agent also resolves conflicts and mends what newly fails, in one
+        new commit. Each later repair needs this command again.
     """,
     "plan": """
         Show where the plan ITEM is, what to do next, and which of its issues need a look.

@@ -96,7 +96,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("stop", "Stop the agents of an issue or a plan", COMMENT_COMMANDS_MODULE, ("'web#7'",)),
         Entry(
             "repair",
-            "Send a pull request back to an agent",
+            "Have an agent repair a pull request",
             COMMENT_COMMANDS_MODULE,
             ("'web#8'", "'web#8' round half to even"),
         ),

@@ -77,7 +77,9 @@ class RunnerParts:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
         rules = PublishRules(self.gather_secrets(job), self.profile.allow, approved_workflows=job.approved_workflows)
         joint_branch = job.joint.branch if job.joint else ""
-        return await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
+        workspace = await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
+        workspace.is_persons_pull = job.is_persons_pull
+        return workspace
 
     def build_launch_job(self, job: RunnerJob, workspace: Workspace) -> launch.LaunchJob:
         """Return the folders, variables and limits with which the profile's commands run for ``job``."""
@@ -117,6 +119,7 @@ class RunnerParts:
         unpublished: Sequence[UnpublishedChange] = (),
         *,
         old_failures: str = "",
+        new_failures: str = "",
     ) -> str:
         files = self.folder.get_issue_files(job.item)
         saved = files.read_saved_attempt()
@@ -130,6 +133,8 @@ class RunnerParts:
             tests=tests,
             must_pass=self.profile.tests_first,
             old_failures=old_failures,
+            new_failures=new_failures,
+            is_persons_pull=job.is_persons_pull,
             conflicts=conflicts,
             earlier=saved.failure,
             earlier_words=saved.last_words,

@@ -199,8 +199,8 @@ class AgentRunner:
     async def _ask_for_work(self, slot: int, wait_seconds: int) -> runs.NextResult:
         """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one.
 
-        The request says that this runner can join a plan's branch, or that it lacks disk space, only once the
-        bot has shown that it accepts that field.
+        The request says what this runner can do, or that it lacks disk space, only once the bot has shown that it
+        accepts that field.
         """
         shortage = await self._disk_guard.make_room()
         work_request = replace(self._work_request, slot=slot, wait=wait_seconds)
@@ -213,7 +213,9 @@ class AgentRunner:
         self._takes_disk_space = answer.takes_disk_space
         can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
-            self._work_request = replace(self._work_request, can_join=True)
+            self._work_request = replace(
+                self._work_request, can_join=True, can_repair_persons_pulls=answer.takes_persons_pulls
+            )
             can_say_more = True
         if can_say_more and answer.job is None:
             return await self._ask_for_work(slot, wait_seconds)

@@ -200,6 +200,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """The profile's fallback, that one's, and so on. Only the operator may name them. An older bot refuses them."""
     is_script: bool = False
     """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
+    can_repair_persons_pulls: bool = False
+    """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""
@@ -318,6 +320,11 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     tries_pins: bool = False
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
 
+    @property
+    def is_persons_pull(self) -> bool:
+        """Whether ``item`` is no issue but the pull request itself, whose title and description are a person's."""
+        return self.number == self.pull_request
+
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
     """A repository in which the runner starts nothing, since nothing can be compared with its base branch."""
@@ -347,6 +354,8 @@ class NextResult(Struct, frozen=True, kw_only=True):
     takes_can_join: bool = False
     takes_disk_space: bool = False
     """Whether the bot accepts ``Next.lacks_disk_space``."""
+    takes_persons_pulls: bool = False
+    """Whether the bot accepts ``Next.can_repair_persons_pulls``."""
 
 
 class DryRunResult(Struct, frozen=True):

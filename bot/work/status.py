@@ -35,11 +35,16 @@ _REASON_PRECEDENCE = {reason_kind: position for position, reason_kind in enumera
 
 def is_open_issue_in_served_repo(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
+    return is_open_in_served_repo(item, state) and state.items[item].kind is ItemKind.ISSUE
+
+
+def is_open_in_served_repo(item: IssueId, state: State) -> bool:
+    """Return whether the issue or pull request ``item`` is open, in an unarchived repository with ecos."""
     snapshot = state.items.get(item)
     repository = state.repositories.get(item.repo)
     if snapshot is None or repository is None or repository.installation is None or repository.snapshot.archived:
         return False
-    return snapshot.kind is ItemKind.ISSUE and snapshot.state is ItemState.OPEN
+    return snapshot.state is ItemState.OPEN
 
 
 class WorkModel(DependencyGraph):

@@ -23,13 +23,19 @@ from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.texts import TurnDescription, describe_turn
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.review.data import NamedItem
+from bot.features.pulls.merging.repair_advice import may_offer_repair
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
-from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull, list_open_repair_requests
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    get_right_to_ask,
+    is_persons_pull,
+    list_open_repair_requests,
+)
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
@@ -120,7 +126,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "has_profiles": may_triage and bool(PROFILE_ACCOUNTS.of(parts.state)),
         "may_stop": is_requested and may_triage,
         "question": await describe_open_question(viewer, item),
-        "pull_request": _describe_pull(viewer, item, may_triage=may_triage),
+        "pull_request": await _describe_pull(viewer, item),
         "run": details.run if details else None,
         "attempts": details.attempts if details else [],
     }
@@ -180,18 +186,20 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> boo
         return False
 
 
-def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> ClosingPullRow | None:
+async def _describe_pull(viewer: Viewer, item: IssueId) -> ClosingPullRow | None:
     state = viewer.audience.state
-    pull = find_closing_pull(item, state)
+    pull = state.items[item] if is_persons_pull(item, state) else find_closing_pull(item, state)
     if pull is None or not viewer.audience.can_see_item(pull.id):
         return None
-    is_repairable = is_agent_pull(pull.id, state) and find_issue_for_repair(pull.id, state) == item
+    is_repairable = may_offer_repair(pull.id, state) and find_issue_for_repair(pull.id, state) in (item, pull.id)
     is_here = pull.is_open_pull and pull.id.repo == item.repo
     return {
         "item": viewer.describe_item(pull.id),
         "changes_asked": pull.is_open_pull and any(list_open_repair_requests(pull.id, state)),
         "wishes": _list_own_change_requests(viewer, pull.id),
-        "may_ask": may_triage and is_repairable and is_here,
+        "may_ask": is_repairable
+        and is_here
+        and await viewer.has_permission(get_right_to_ask(pull.id, state), item.repo),
         "longest": MAX_ANSWER_LENGTH,
     }
 

@@ -38,6 +38,7 @@ from bot.features.pulls.merging.rehearsal_texts import (
 )
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.repairs import get_right_to_ask
 
 
 @dataclass(kw_only=True)
@@ -159,7 +160,9 @@ async def _prepare_row(row: PullRow, pull: IssueId, viewer: Viewer) -> None:
     """Add what the viewer may do to ``row``."""
     is_served = _is_served(pull.repo, viewer)
     row.may_read_code = await may_fetch_code(pull.repo, viewer)
-    row.may_ask = row.repairable and await viewer.has_permission(Permission.TRIAGE, pull.repo)
+    row.may_ask = row.repairable and await viewer.has_permission(
+        get_right_to_ask(pull, viewer.audience.state), pull.repo
+    )
     row.may_merge = is_served and await viewer.has_permission(Permission.WRITE, pull.repo)
     stage = row.merge.stage if row.merge else None
     row.is_being_merged = stage in (MergeStage.WAITING, MergeStage.MERGED)

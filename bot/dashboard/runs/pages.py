@@ -36,7 +36,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.holds import find_open_question, find_unsettled_question
 from bot.work.reasons import WorkStatus
-from bot.work.status import is_open_issue_in_served_repo
+from bot.work.status import is_open_in_served_repo
 
 MAX_RUNNING_ROWS = 100
 
@@ -87,7 +87,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> RunR
     need = find_intervention_reason(item, state)
     last_attempt = add_live_usage(run.attempts[-1], parts) if run.attempts else None
     is_running = run.is_running
-    workable = is_open_issue_in_served_repo(item, state)
+    workable = is_open_in_served_repo(item, state)
     total = sum_usage(run, parts)
     run_state: RunState
     if need is InterventionReason.STOPPED and workable:
@@ -125,7 +125,7 @@ def _will_continue(viewer: Viewer, item: IssueId) -> bool:
     return (
         question is not None
         and question.answer is not None
-        and is_open_issue_in_served_repo(item, state)
+        and is_open_in_served_repo(item, state)
         and viewer.audience.work.get_status(item) is not WorkStatus.ON_HOLD
     )
 
@@ -155,7 +155,7 @@ async def _show_runs(viewer: Viewer, request: Request) -> RunsPage:
         item
         for item in others
         if (runs[item].need is InterventionReason.STOPPED or find_open_question(item, state))
-        and is_open_issue_in_served_repo(item, state)
+        and is_open_in_served_repo(item, state)
     }
     continuing = {item for item in others if item not in waiting and _will_continue(viewer, item)}
 

@@ -12,7 +12,7 @@ from bot.text.escape import unescape_github_text
 _HEAD_AND_QUOTE = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
 _MARKER = r"<!-- ecos:reply [0-9a-f]+ -->"
 _ENDED_MARKER = " <!-- ecos:ended -->"
-_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos release`[^\n]*)|(?P<ended>[^\n]*){_ENDED_MARKER})"
+_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos (?:release|stop)`[^\n]*)|(?P<ended>[^\n]*){_ENDED_MARKER})"
 _QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_LINE}\n+{_MARKER}")
 _ANSWER = re.compile(rf"{_HEAD_AND_QUOTE}{_MARKER}")
 _NAME_IN_BACKTICKS = re.compile(r"`([^`]+)`")

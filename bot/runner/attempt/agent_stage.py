@@ -208,6 +208,10 @@ class AgentStage:
         """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
         if workspace.merges_base:
             return await self._judge.judge_work(workspace, context, passed_before=True)
+        if self._job.is_persons_pull:  # Words mend no test.
+            surroundings = await self._tester.place_surroundings(workspace)
+            if failure := await self._tester.find_failure_of_persons_work(workspace, surroundings):
+                return failure
         self._claim.begin_stage("push", "ending")
         result = AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
         with suppress(Outage):  # A damaged workspace must not cost the words.
@@ -223,6 +227,7 @@ class AgentStage:
         """
         self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
         await record_task(self._job, workspace, context)
+        failure = await self._tester.find_failure_of_persons_work(workspace, surroundings)
         prompt = self._parts.build_prompt(
             self._job,
             context,
@@ -230,6 +235,7 @@ class AgentStage:
             surroundings.describe_for_agent(),
             await workspace.list_unpublished(get_earlier_unpublished(self._job)),
             old_failures=await self._tester.describe_old_failures(workspace),
+            new_failures=f"{failure.detail}\n{failure.output}" if failure else "",
         )
         self._files.update_attempt(
             before=workspace.commit,

@@ -56,6 +56,7 @@ class WorkTester:
         self._commit_tester = CommitTester(parts, files, files.log)
         is_retest = "dependency-changed" in claim.job.needs_repair
         self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
+        self._persons_failures: dict[str, AttemptResult | None] = {}
 
     async def place_surroundings(self, workspace: Workspace) -> Surroundings:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
@@ -100,8 +101,27 @@ class WorkTester:
         # After a failed test of the merge, what the plan has broken on the base must pass too.
         if self._parts.profile.tests_first or self._job.commits_before_plan:
             return ""
-        run = await self._recall_start(workspace, self._find_branch_tip(workspace))
+        # What a person's commits have broken is no old failure.
+        tip = None if self._job.is_persons_pull else self._find_branch_tip(workspace)
+        run = await self._recall_start(workspace, tip)
         return describe_known_failures(run) if run and not makes_work_wait(run) else ""
+
+    async def find_failure_of_persons_work(
+        self, workspace: Workspace, surroundings: Surroundings
+    ) -> AttemptResult | None:
+        """Test a person's pull request with its base merged in, and return a result if something newly fails.
+
+        Nothing is tested while it has conflicts, or work of an agent.
+        """
+        commit = workspace.commit
+        if not self._job.is_persons_pull or workspace.has_unpublished_commit or workspace.commit_to_set_up != commit:
+            return None
+        if commit not in self._persons_failures:
+            self._claim.activity = "testing"
+            result = await self.test_commit(workspace, commit, surroundings, is_built=False)
+            has_failed = isinstance(result, AttemptResult) and result.ending is AgentAttemptEnding.TESTS_FAILED
+            self._persons_failures[commit] = result if isinstance(result, AttemptResult) and has_failed else None
+        return self._persons_failures[commit]
 
     async def test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool

@@ -47,6 +47,17 @@ async def find_base_branch(
     return base
 
 
+async def find_base_of_pull(
+    pulls: PullRequestClient, pull: IssueRef, remote: RemoteRepository, branch: str
+) -> str | None:
+    """Return the base branch of ``pull``, or ``None`` unless it is open and comes from ``branch`` of ``remote``."""
+    branches = await pulls.find_open_branches(pull, remote)
+    if branches is None or branches.head != branch:
+        return None
+    check_branch_name(branches.base, pull)
+    return branches.base
+
+
 async def check_not_rejected(pulls: PullRequestClient, ref: IssueRef, joint_branch: str) -> None:
     """Raise PullClosed if a person has closed the pull request of a plan's branch without merging it.
 

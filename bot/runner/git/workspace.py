@@ -18,7 +18,13 @@ from bot.basics.errors import Outage
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
-from bot.runner.git.branches import check_not_rejected, choose_branch, find_base_branch, list_earlier_branches
+from bot.runner.git.branches import (
+    check_not_rejected,
+    choose_branch,
+    find_base_branch,
+    find_base_of_pull,
+    list_earlier_branches,
+)
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import MAX_FINDINGS_PER_MESSAGE, PathProblem, PublishRules, check_changes, describe_findings
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone, PushRejected
@@ -102,6 +108,8 @@ class Workspace:
         self.issue_to_revert: int | None = None
         """The dropped issue whose work :meth:`prepare` takes out of the files."""
         self.repairs_whole_pull = False
+        self.is_persons_pull = False
+        """Whether ``ref`` is the pull request itself. Its branch may have others, with other bases."""
         self.removed_commits: tuple[str, ...] = ()
         """The commits on the plan's branch whose work the bot has found to be taken out."""
         self.shared_objects_folder = self._clone.path / "objects"
@@ -321,6 +329,8 @@ class Workspace:
         base: str | None
         if self._joint_branch and not self._is_repair:
             self._joint_branch, base = await choose_branch(pulls, self.ref, remote, (), self._wanted_branch)
+        elif self.is_persons_pull:
+            base = await find_base_of_pull(pulls, self.ref, remote, self.branch)
         else:
             base = await find_base_branch(pulls, self.ref, remote, self.branch)
         if base is None:

@@ -32,7 +32,9 @@ _REMEDIES = {
 }
 
 
-def describe_names(*, is_repair: bool, is_joint: bool) -> str:
+def describe_names(*, is_repair: bool, is_joint: bool, keeps_title: bool) -> str:
+    if keeps_title:
+        return _SUBJECT_RULE
     if is_repair:
         return f"{_SUBJECT_RULE}\n{_REPAIR_TITLE_RULE}"
     return f"{_SUBJECT_RULE}\n{_JOINT_TITLE_RULE if is_joint else _OWN_TITLE_RULE}"

@@ -74,6 +74,12 @@ _REMARK_GOAL = """\
 The work is in a pull request, and somebody has remarked on it: see "Reviews" or "New comments" below.
 Make the changes that they ask for, even against the issue's text. Also fix any listed checks and conflicts.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
+_PERSONS_PULL_GOAL = """\
+It is no issue, but a pull request that a person opened, with its base merged in.
+Somebody has asked for its repair. Make the changes that "Reviews" or "New comments" below ask for, resolve any
+conflicts, and fix what newly fails. Keep what the author meant, and change nothing else: your commit joins theirs.
+If a remark is a question, answer it in your summary. If nothing is listed, read the pull request's changes and mend
+clear mistakes. If there are none, or a check has failed only for a reason outside the code, say so."""
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
 What passed before must still pass, and your new tests too. Leave old failures alone, unless the issue asks for them."""
@@ -86,6 +92,11 @@ _OLD_FAILURES_SECTION = """\
 ## What fails already
 
 These fail without your work too. Mend those that the issue is about; the others hold nothing up. Delete or skip none.
+"""
+_NEW_FAILURES_SECTION = """\
+## What newly fails
+
+This fails with the pull request, and not on its base branch. Nothing is pushed until it passes.
 """
 _OWN_WORK_SECTION = """\
 ## What was said and decided before
@@ -155,6 +166,9 @@ class AttemptSituation:
     """Whether the tests that fail on the base must pass too."""
     old_failures: str = ""
     """The names of what is known to fail before the work, and the output that says why."""
+    new_failures: str = ""
+    """The same for what a person's pull request has broken."""
+    is_persons_pull: bool = False
     conflicts: Sequence[str] = ()
     earlier: str = ""
     """Why the last attempt failed."""
@@ -196,13 +210,15 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         decide=_TEXTS[situation.language].prompt_to_decide(),
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
-        names=describe_names(is_repair=situation.turn, is_joint=situation.is_joint),
+        names=describe_names(
+            is_repair=situation.turn, is_joint=situation.is_joint, keeps_title=situation.is_persons_pull
+        ),
     )
     noise = NoiseFilter()
     return "\n".join(
         (
             task,
-            "## The issue\n",
+            "## The pull request\n" if situation.is_persons_pull else "## The issue\n",
             *_quote_issue(context, noise),
             *_render_request_sections(context, has_remarks=situation.has_remarks),
             *_render_workspace_sections(situation),
@@ -213,6 +229,8 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
 
 
 def _describe_goal(situation: AttemptSituation) -> str:
+    if situation.is_persons_pull:
+        return _PERSONS_PULL_GOAL
     if situation.has_remarks:
         return _REMARK_GOAL
     return _REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL
@@ -285,6 +303,9 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.earlier_decisions:
         yield _EARLIER_DECISIONS_SECTION
         yield format_block_quote("\n".join(situation.earlier_decisions))
+    if situation.new_failures:
+        yield _NEW_FAILURES_SECTION
+        yield format_block_quote(situation.new_failures)
     if situation.old_failures:
         yield _OLD_FAILURES_SECTION
         yield format_block_quote(situation.old_failures)
@@ -297,7 +318,7 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.earlier and situation.earlier_words:
         yield "An earlier agent wrote this summary, which no person has read. Keep in yours what still holds.\n"
         yield format_block_quote(situation.earlier_words)
-    if situation.earlier and situation.tests:
+    if (situation.earlier or situation.new_failures) and situation.tests:
         yield _FAILED_TESTS_REMARK
 
 

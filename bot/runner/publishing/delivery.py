@@ -52,6 +52,9 @@ async def open_or_update_pull(
     This raises Outage, and is safe to repeat. Of the text in a description, only a verdict that no person
     has edited is ever rewritten.
     """
+    if job.is_persons_pull:
+        await post_report(parts, job, report, workspace.ref)
+        return PullRequest(job.number, "open", base=workspace.base)
     secrets = parts.gather_secrets(job)
     issue = _mask_text(secrets, context.get("text") or "")
     template = "" if job.turn else _mask_text(secrets, await workspace.read_pull_template())

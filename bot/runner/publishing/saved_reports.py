@@ -80,10 +80,10 @@ async def post_report(
 ) -> None:
     """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage.
 
-    It also renews the verdicts in the description. Only the newest commit can end a doubt there.
+    It also renews the verdicts in a runner's description. Only the newest commit can end a doubt there.
     """
     results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
-    if results and (is_newest or results == {Verdict.WORTH_A_LOOK}):
+    if results and not job.is_persons_pull and (is_newest or results == {Verdict.WORTH_A_LOOK}):
         await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
     if is_worth_comment(job, report):
         comment = render_update_comment(job, report)

@@ -1,4 +1,4 @@
-"""The table of the repairs of agents' pull requests, with the rules for which ones need repair.
+"""The table of the repairs of pull requests, with the rules for which ones need repair.
 
 ``features/agents/repairs`` writes the table.
 """
@@ -9,7 +9,7 @@ from types import MappingProxyType
 from typing import NamedTuple
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, TextId, UserId
+from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, Permission, TextId, UserId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
 from bot.record.text import Span
@@ -107,6 +107,8 @@ class Request:
     """The comment in ``thread`` that has the command. Earlier releases did not record it."""
     address_digest: str = ""
     """A digest of the name by which the command has addressed it. It tells apart the remarks of ``comment``."""
+    allows_push: bool = False
+    """Whether it lets a runner push to a person's pull request. Only somebody with write rights makes such a one."""
 
     @property
     def flaw(self) -> RepairReason:
@@ -201,13 +203,32 @@ def is_open_same_repo_pull(pull: IssueId, state: State) -> bool:
 
 
 def takes_remarks(pull: IssueId, state: State) -> bool:
-    """Return whether an agent can be asked to repair ``pull``."""
+    """Return whether ``pull`` is an agent's, and goes back to an agent for any remark."""
     return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
 
 
 def is_agent_pull(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is an open pull request of an agent, from a branch of its own repository."""
     return bool(get_repair_state(pull, state).maker) and is_open_same_repo_pull(pull, state)
+
+
+def is_persons_pull(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is an open pull request that is no agent's work. A repair does not change that."""
+    snapshot = state.items.get(pull)
+    if snapshot is None or not snapshot.is_open_pull:
+        return False
+    return not (get_repair_state(pull, state).maker or list_pull_members(pull, state))
+
+
+def is_push_allowed(pull: IssueId, state: State) -> bool:
+    """Return whether somebody with write rights has asked for a repair of the person's ``pull``, which is still due."""
+    requests = get_repair_state(pull, state).requests
+    return any(request.allows_push for request in requests) and is_open_same_repo_pull(pull, state)
+
+
+def get_right_to_ask(pull: IssueId, state: State) -> Permission:
+    """Return the right that a request to repair ``pull`` needs."""
+    return Permission.WRITE if is_persons_pull(pull, state) else Permission.TRIAGE
 
 
 def format_check_key(run: RunSnapshot) -> str:
@@ -244,10 +265,8 @@ def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
 
 
 def list_repair_causes(pull: IssueId, state: State) -> list[RepairCause]:
-    """List the reasons why ``pull`` needs repair. The list is empty if it needs none, or is not an agent's
-    pull request.
-    """
-    if not is_agent_pull(pull, state):
+    """List the reasons why an agent is to repair ``pull``. A person's has some only while a push is allowed."""
+    if not (is_agent_pull(pull, state) or is_push_allowed(pull, state)):
         return []
     answered_keys = get_repair_state(pull, state).answered
     unanswered = [cause for cause in list_repairable_failures(pull, state) if cause.key not in answered_keys]
@@ -336,7 +355,11 @@ def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
 
     A repair that has failed goes on first, since only its issue's workspace has its work. Then come the issues for
     which changes were requested, in that order. One that waits for an answer lets the others go ahead.
+
+    A person's pull request is claimed itself, so that its repair neither needs an issue nor takes one from anybody.
     """
+    if is_persons_pull(pull, state):
+        return pull
     named = [request.issue for request in list_open_repair_requests(pull, state) if request.issue]
     named.sort(key=lambda issue: find_open_question(issue, state) is not None)
     maker = get_repair_state(pull, state).maker
@@ -379,7 +402,7 @@ def _list_begun_causes(issue: IssueId, state: State) -> set[tuple[str, Instant]]
 
 def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that an agent would repair by claiming ``item``, or None if there is none."""
-    for pull in sorted(find_closing_items(item, state)):
+    for pull in (item,) if is_push_allowed(item, state) else sorted(find_closing_items(item, state)):
         has_attempts_left = get_repair_state(pull, state).attempts < MAX_FAILED_REPAIRS
         if has_attempts_left and list_repair_causes(pull, state) and find_issue_for_repair(pull, state) == item:
             return pull
@@ -393,10 +416,9 @@ def has_withheld_question(item: IssueId, state: State) -> bool:
 
 
 def is_repair_given_up(pull: IssueId, state: State) -> bool:
-    """Return whether an agent's ``pull`` still fails or has open requests, but no agent is repairing it or
-    will do so.
-    """
-    if not is_agent_pull(pull, state) or (item := find_issue_for_repair(pull, state)) is None:
+    """Return whether ``pull`` still fails or has open requests, although agents were to repair it and have ended."""
+    is_for_agents = is_agent_pull(pull, state) or is_push_allowed(pull, state)
+    if not is_for_agents or (item := find_issue_for_repair(pull, state)) is None:
         return False
     if (claim := CLAIMS.of(state).get(item)) and claim.is_repairing:
         return False

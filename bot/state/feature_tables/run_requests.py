@@ -12,6 +12,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.attempts import are_in_one_chain
 from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.repairs import is_push_allowed
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.skills import hash_label_as_skill
@@ -63,6 +64,6 @@ def is_run_requested(item: IssueId, agent: str, state: State) -> bool:
     """
     request = RUN_REQUESTS.of(state).get(item)
     if request is None:
-        return False
+        return is_push_allowed(item, state)
     is_named = request.profile in ("", agent) or are_in_one_chain(request.profile, agent, item, state)
     return is_named or find_closing_pull(item, state) is not None

@@ -9,6 +9,7 @@ import pytest
 from jinja2 import Environment, nodes
 
 from bot.basics.vocabulary import CheckLevel, Language
+from bot.features.agents.repairs.persons_pulls import PushObstacle
 from bot.features.oversight.awareness.stage.position import StageCounts
 from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.lab.sandbox.markup import render
@@ -38,6 +39,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "level": tuple(CheckLevel),
     "purpose": tuple(DraftPurpose),
     "was": ("", "open"),
+    "push_refused.obstacle": tuple(PushObstacle),
     "box": ("", "ticked"),
     "attempt.ending": ("", *AgentAttemptEnding),
     "result.ending": ("", *AgentAttemptEnding),
@@ -63,6 +65,7 @@ MERGE_NOTE = {
     "how_to_merge_all": HOSTILE,
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "is_by_agent": True,
+    "repair_offer": HOSTILE,
     "is_foreseen": True,
     "is_comment": True,
 }

@@ -15,10 +15,11 @@ from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX
+from bot.features.pulls.merging.repair_advice import may_offer_repair
 from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repairs import get_right_to_ask, list_open_repair_requests
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.work.wishes import takes_wishes
@@ -51,7 +52,9 @@ async def describe_remarks(viewer: Viewer, request: Request, plan: IssueId, pull
         await wait_for(asyncio.gather(*map(fetcher.refresh_comments, unread_first[:MAX_UNPACED_PULLS])), timeout)
     for pull in readable:
         path = format_item_path(viewer, pull)
-        may_ask = takes_remarks(pull, state) and await viewer.has_permission(Permission.TRIAGE, pull.repo)
+        may_ask = may_offer_repair(pull, state) and await viewer.has_permission(
+            get_right_to_ask(pull, state), pull.repo
+        )
         if may_ask:
             remarking.open_pulls.append(path)
             remarking.rows += map_sent_remarks(pull, viewer, state).values()

@@ -31,7 +31,7 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
-from bot.work.status import is_open_issue_in_served_repo
+from bot.work.status import is_open_in_served_repo
 
 STARTUP_GRACE_PERIOD = Duration(5 * 60_000)
 """No claim expires for this long after ecos starts, since its holder could not reach ecos before."""
@@ -90,13 +90,15 @@ def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[F
     pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
-    if not is_open_issue_in_served_repo(item, state):
+    if not is_open_in_served_repo(item, state):
         return (ClaimEnded(item, End.CLOSED),)
     if not _is_holder_registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
     if is_standing_back(state) and _is_connected_agent_at_work(item, claim, state):
         # The other installation does not know this claim, and gives the issue to an agent of its own.
         return (ClaimEnded(item, End.REMOVED),)
+    if claim.pull == item:  # A person's pull request is theirs again once its repair has ended.
+        return _list_timeout_changes(due, claim, now) if claim.is_repairing else (ClaimEnded(item, End.REMOVED),)
     if claim.is_repairing and any(
         closer == claim.pull and has_unrepaired_cause(closer, state) for closer in find_closing_items(item, state)
     ):

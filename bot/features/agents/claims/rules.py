@@ -45,7 +45,7 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
-from bot.state.feature_tables.repairs import is_open_same_repo_pull
+from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -129,7 +129,7 @@ def find_status_refusal(call: WorkCalled, work: WorkModel, *, is_runner: bool = 
         )
         return WorkRefused(item, WorkRefusalReason.UNFINISHED) if is_unfinished else None
     is_agents_claim = call.verb is WorkCallVerb.CLAIM and not _is_called_by_person(call)
-    if is_agents_claim and not is_runner and call.pull and _is_built_on_unmerged_pull(call.pull, work.state):
+    if is_agents_claim and not is_runner and call.pull and _is_only_for_runners(call.pull, work.state):
         return WorkRefused(item, WorkRefusalReason.NOT_READY)
     in_review = call.pull or (call.token and find_closing_pull(item, work.state))
     required_status = WorkStatus.IN_REVIEW if in_review else WorkStatus.READY
@@ -140,12 +140,12 @@ def find_status_refusal(call: WorkCalled, work: WorkModel, *, is_runner: bool = 
     )
 
 
-def _is_built_on_unmerged_pull(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` belongs to a joint run and builds on a pull request that is not merged yet.
+def _is_only_for_runners(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is a person's, or builds on an unmerged pull request of its joint run.
 
-    Only a runner has the code that such a pull request needs.
+    Only a runner is sure to push one tested commit, and has the unmerged code.
     """
-    return find_last_dependency_merge_time(pull, state) == FOREVER
+    return is_persons_pull(pull, state) or find_last_dependency_merge_time(pull, state) == FOREVER
 
 
 def list_reasons_not_ready(item: IssueId, work: WorkModel) -> list[WorkReason]:
@@ -251,7 +251,7 @@ def identify_wait_for_person(item: IssueId, state: State) -> TextId | None:
     It is the text id of the open question, or an empty id for a stop without a question. The result is
     ``None`` if there is no such wait, or if the release would end a claim instead.
     """
-    if item in CLAIMS.of(state):
+    if item in CLAIMS.of(state) or is_persons_pull(item, state):
         return None
     if question := find_open_question(item, state):
         return question.text
@@ -266,6 +266,8 @@ def _waits_for_release(item: IssueId, state: State) -> bool:
 
 def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
     """Yield the facts by which a person's claim or release ends everything for which the issue waits for a person."""
+    if is_persons_pull(call.item, state):  # Going on there takes write rights.
+        return
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
     if _waits_for_release(call.item, state):

@@ -1,7 +1,7 @@
-"""Defines the command ``/ecos repair``, which asks an agent to work on its pull request again.
+"""Defines the command ``/ecos repair``, which asks an agent to work on a pull request.
 
-It is for changes that no failed check and no review asks for, as when the pull request is in the
-reviewer's own name.
+On an agent's pull request, it is for changes that no failed check and no review asks for. On a person's, nothing else
+starts an agent.
 """
 
 from collections.abc import Iterator
@@ -15,11 +15,16 @@ from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_reference, format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.features.agents.claims.hold_facts import StopLifted
+from bot.features.agents.claims.hold_facts import QuestionAnswered, StopLifted
 from bot.features.agents.claims.messages import PlanStillStopped
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
 from bot.features.agents.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
+from bot.features.agents.repairs.persons_pulls import (
+    PushRefused,
+    find_request_obstacle,
+    gather_sighting,
+)
 from bot.features.agents.repairs.tracking import list_repair_read_keys
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.orchestrator.inputs import name_lookup
@@ -48,6 +53,7 @@ from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
+from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import (
@@ -57,7 +63,8 @@ from bot.state.feature_tables.repairs import (
     Request,
     find_issue_for_repair,
     get_repair_state,
-    is_agent_pull,
+    is_persons_pull,
+    takes_remarks,
 )
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.feature_tables.wishes import Wish
@@ -79,7 +86,7 @@ ASKED_KEY_PREFIX = "asked:"
 
 @dataclass(frozen=True, slots=True)
 class Repair(Command):
-    """The command ``/ecos repair``, which asks an agent to work on its pull request again."""
+    """The command ``/ecos repair``, which asks an agent to work on a pull request."""
 
     target: ItemMention | None = None
     wish: CommandText | None = None
@@ -154,6 +161,15 @@ def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
     return [item, *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo)]
 
 
+def _choose_pull(item: IssueId, state: State) -> IssueId | None:
+    """Return the pull request that a request for ``item`` is about. Among several of people, it guesses none."""
+    candidates = _list_candidate_pulls(item, state)
+    if of_agents := [pull for pull in candidates if takes_remarks(pull, state)]:
+        return of_agents[0]
+    of_people = [pull for pull in candidates if is_persons_pull(pull, state)]
+    return of_people[0] if len(of_people) == 1 else None
+
+
 def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
     """Return whether ``pull`` waits for a merge that was asked for before ``request`` was written."""
     found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
@@ -161,20 +177,27 @@ def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
 
 
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Record a request to repair an agent's pull request."""
+    """Record a request to repair a pull request."""
     state = situation.known
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
+    right = get_speaker_right(item.repo, speaker, situation)
+    if not right.is_at_least(Permission.TRIAGE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     if PlanTakesWishes(item) in situation.observed.details and not by_agent:
         return _handle_wish_for_plan(command, item, speaker, situation)
-    pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
-    if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
+    if (pull := _choose_pull(item, state)) is None:
         return CommandAnswer(RepairRefused(item))
     origin = speaker.origin
+    is_persons = is_persons_pull(pull, state)
+    if is_persons:
+        is_edit = any(text.incoming.edited for text in situation.heard if text.incoming.origin == origin)
+        if obstacle := find_request_obstacle(pull, right, situation, by_agent=by_agent, is_edit=is_edit):
+            return CommandAnswer(PushRefused(pull, obstacle))
+        if speaker.was_answered:  # It may have had its one repair before a restore.
+            return CommandAnswer(None)
     is_read_in_thread = origin is not None and origin.item == item == pull
     wish = _find_wish(command, speaker, situation, is_read_in_thread=is_read_in_thread)
     repair = get_repair_state(pull, state)
@@ -191,6 +214,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         thread=origin.item if origin else None,
         comment=origin.comment if origin else None,
         address_digest=digest_address(command.target, origin) if origin else "",
+        allows_push=is_persons,
     )
     with_wishes = [
         earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
@@ -264,6 +288,8 @@ def admit_request(
     if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
         return CommandAnswer(reply, count_facts)
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
+        if issue == pull:  # No plain comment answers on a person's pull request, so the request does.
+            return CommandAnswer(reply, (*count_facts, QuestionAnswered(pull, QuestionAnswer(login, situation.now))))
         return CommandAnswer(RepairWaits(issue), count_facts)
     lift_facts = lift_holds_for_repair_request(issue, login, state, situation.now)
     work = build_work_for_readers(state, readers)
@@ -288,14 +314,17 @@ def _find_wish(
 
 
 async def _gather_details(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
-    """Store typed instructions, and find the plans among the items to repair, which takes the whole state."""
+    """Store typed instructions, find the plans among the items to repair, and look at people's pull requests."""
     details, texts = _store_typed_wish(request)
     state = request.state
     items = {
         _find_target_item(command, thread, state) for command, thread in request.commands if isinstance(command, Repair)
     }
     plans = (item for item in sorted(filter(None, items)) if takes_wishes(item, state))
-    return (*details, *map(PlanTakesWishes, plans)), texts
+    pulls = {_choose_pull(item, state) for item in items if item}
+    of_people = sorted(pull for pull in pulls if pull and is_persons_pull(pull, state))
+    sightings = [await gather_sighting(pull, request, fetcher) for pull in of_people]
+    return (*details, *map(PlanTakesWishes, plans), *sightings), texts
 
 
 def _store_typed_wish(request: GatherRequest) -> GatheredDetails:

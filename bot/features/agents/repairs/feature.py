@@ -4,7 +4,16 @@ Their rule runs after the rule that records branches, since it reads the branche
 """
 
 from bot.features.agents.claims.of_repairs import facts
-from bot.features.agents.repairs import commands, edits, remark_comments, remarks, replies, tracking, watcher
+from bot.features.agents.repairs import (
+    commands,
+    edits,
+    persons_pulls,
+    remark_comments,
+    remarks,
+    replies,
+    tracking,
+    watcher,
+)
 from bot.features.agents.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
@@ -14,7 +23,7 @@ REPAIRING = Feature(
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
     tables=(REPAIRS, MERGED_PULL_MAKERS),
-    message_renderers=(*commands.MESSAGE_RENDERERS, replies.MESSAGE_RENDERER),
+    message_renderers=(*commands.MESSAGE_RENDERERS, persons_pulls.MESSAGE_RENDERER, replies.MESSAGE_RENDERER),
     log_descriptions=(*facts.LOG_DESCRIPTIONS, remarks.LOG_DESCRIPTION),
     write_kinds=(remark_comments.WRITE_KIND,),
     rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks, edits.follow_edit),

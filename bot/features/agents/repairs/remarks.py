@@ -5,11 +5,12 @@ from collections.abc import Iterator
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.features.agents.repairs.commands import RepairRefused, admit_request, list_request_read_keys
+from bot.features.agents.repairs.persons_pulls import PushRefused, find_request_obstacle, gather_sighting
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.decision_needs import DecisionNeeds
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import Fact, TerminalCommandAnswered
@@ -20,7 +21,14 @@ from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repairs import LinePlace, RepairInstruction, Request, get_repair_state, takes_remarks
+from bot.state.feature_tables.repairs import (
+    LinePlace,
+    RepairInstruction,
+    Request,
+    get_repair_state,
+    is_persons_pull,
+    takes_remarks,
+)
 from bot.state.model import State
 
 
@@ -78,6 +86,9 @@ def _find_refusal(inbound: RemarksSubmitted, situation: Situation) -> Message | 
     right = build_submitter_provenance(inbound.by, inbound.item.repo, situation).right
     if not right.is_at_least(Permission.TRIAGE):
         return MistakeNoted(MistakeKind.NOT_PERMITTED, None, "repair", "triage")
+    if is_persons_pull(inbound.item, situation.known):
+        obstacle = find_request_obstacle(inbound.item, right, situation)
+        return PushRefused(inbound.item, obstacle) if obstacle else None
     return None if takes_remarks(inbound.item, situation.known) else RepairRefused(inbound.item)
 
 
@@ -97,6 +108,7 @@ def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Req
             wish=RepairInstruction(ClaimHolder(login=inbound.by.login), remark.words, remark.place),
             issue=remark.issue if is_joint else None,
             thread=remark.thread,
+            allows_push=is_persons_pull(inbound.item, situation.known),
         )
         requests.append(request)
     return requests
@@ -115,7 +127,14 @@ def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield inbound.by
 
 
-NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)
+async def _gather_details(request: GatherRequest, sources: GatherSources) -> GatheredDetails:
+    inbound = request.inbound
+    if isinstance(inbound, RemarksSubmitted) and is_persons_pull(inbound.item, request.state):
+        return (await gather_sighting(inbound.item, request, sources),), ()
+    return (), ()
+
+
+NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize, _gather_details)
 LOG_DESCRIPTION = LogDescription(
     RemarksSubmitted, lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}"
 )

@@ -45,7 +45,7 @@ def track_repairs(inbound: Inbound, situation: Situation) -> Decision:
         lacks_maker = not before.maker and is_open_same_repo_pull(pull, state)
         after = replace(before, maker=find_pull_maker(pull, state)) if lacks_maker else before
         after = _apply_inbound_to_repair(after, inbound, situation)
-        if _has_new_change_request_from_person(before, after):
+        if after.maker and _has_new_change_request_from_person(before, after):
             facts += build_count_facts(reset_count_for_request(after), pull, state)
         elif after != before:
             facts.append(RepairNoted(pull, after))

@@ -297,7 +297,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
         KEPT_WORKFLOWS.drop(branch, fact.item, index)
         counts_today = fact.time > 0  # The day has counted the attempt that did the approved work.
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
-    is_opened = fact.pull and run and is_newly_opened(fact.pull, run, branch)
+    is_opened = fact.pull and run and is_newly_opened(fact.pull, fact.item, run, branch)
     account = replace(
         account,
         pause=update_pause(account.pause, fact.item, fact.ending, now),
@@ -312,9 +312,9 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
         AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.turn, now), index)
 
 
-def is_newly_opened(pull: IssueId, run: Run, state: State) -> bool:
-    """Return whether ``pull``, which has the work of ``run``, is yet to be counted among those that were opened."""
-    return run.pull != pull and not list_pull_members(pull, state)
+def is_newly_opened(pull: IssueId, item: IssueId, run: Run, state: State) -> bool:
+    """Return whether ``pull``, with the work of ``run`` on ``item``, is yet to be counted as opened by a runner."""
+    return pull not in (run.pull, item) and not list_pull_members(pull, state)
 
 
 def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instant) -> Run:

@@ -14,7 +14,7 @@ from bot.state.feature_tables.run_requests import is_run_requested, lacks_requir
 from bot.state.model import State
 from bot.work.ranking import is_in_backlog
 from bot.work.reasons import WorkStatus
-from bot.work.status import WorkModel, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, is_open_in_served_repo
 
 FaultKey = tuple[str, AgentAttemptEnding, RepoId | None]
 """Identifies a fault by the runner's profile, the cause, and the repository that has to wait.
@@ -64,7 +64,7 @@ def _find_latest_occurrences(work: WorkModel, repos: Collection[RepoId]) -> dict
         ended_attempts = [attempt for attempt in agent_run.attempts[-2:] if attempt.ending]
         if not ended_attempts or ended_attempts[-1].ending not in NOT_STARTED_ENDINGS or item.repo not in repos:
             continue
-        if not is_open_issue_in_served_repo(item, work.state) or work.get_status(item) is WorkStatus.ON_HOLD:
+        if not is_open_in_served_repo(item, work.state) or work.get_status(item) is WorkStatus.ON_HOLD:
             continue
         attempt = ended_attempts[-1]
         fault = _find_active_fault(item, attempt, work.state)

@@ -66,7 +66,7 @@ AGENT_RUNS_FEATURE = Feature(
         JOB_WAITS,
         TOLD_REQUESTS,
     ),
-    message_renderers=(texts.MESSAGE_RENDERER, waits.MESSAGE_RENDERER),
+    message_renderers=(*texts.MESSAGE_RENDERERS, waits.MESSAGE_RENDERER),
     log_descriptions=(
         *texts.LOG_DESCRIPTIONS,
         *requests.LOG_DESCRIPTIONS,

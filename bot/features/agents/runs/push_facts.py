@@ -92,7 +92,7 @@ def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: 
         account,
         day=max(account.day, now // DAY),
         today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
-        opened=account.opened + is_newly_opened(fact.pull, run, branch),
+        opened=account.opened + is_newly_opened(fact.pull, fact.item, run, branch),
         backoffs=tuple(
             backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) != ended_fault
         ),

@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import Language
 from bot.features.agents.runs import facts
-from bot.features.agents.runs.commands import RunStopped
+from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.state.feature_tables.attempts import InterventionReason
@@ -33,7 +33,15 @@ def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
     return TEXTS[audience.language].stopped(name=name)
 
 
-MESSAGE_RENDERER = MessageRenderer(RunStopped, _render_run_stopped)
+def _render_repair_withdrawn(message: RepairWithdrawn, audience: Audience) -> str:
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
+    return TEXTS[audience.language].repair_withdrawn(name=name)
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(RunStopped, _render_run_stopped),
+    MessageRenderer(RepairWithdrawn, _render_repair_withdrawn),
+)
 LOG_DESCRIPTIONS = (
     LogDescription(
         facts.StartCalled, lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}"

@@ -28,8 +28,9 @@ from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.record.payload import Payload
 from bot.record.policy import AgentRules
 from bot.runner_api import agent_tools as tools
-from bot.state.feature_tables.claims import CLAIMS, has_given_back
+from bot.state.feature_tables.claims import CLAIMS, has_given_back, list_issues_closed_by
 from bot.state.feature_tables.holds import find_newly_answered_issues
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
 from bot.text.templates import Markdown
@@ -87,7 +88,16 @@ class RankedBacklog:
         """Return the selected issues whose repair is the caller's turn, even if a barrier keeps it from taking them."""
         board = self._get_current_board(caller)
         items = (item for item in list_issues_to_repair(caller, board.work) if selection.matches(item, caller.state))
-        return [item for item in items if item in board.get_items_by_status(plan).others]
+        return [item for item in items if self._is_in_scope(item, plan, board)]
+
+    @staticmethod
+    def _is_in_scope(item: IssueId, plan: IssueId | None, board: StatusBoard) -> bool:
+        """Return whether ``item`` is work of ``plan``, or of the backlog. A person's pull request is on no board."""
+        state = board.work.state
+        open_items = board.get_items_by_status(plan).others
+        if not is_persons_pull(item, state):
+            return item in open_items
+        return plan is None or any(part in open_items for part in (item, *list_issues_closed_by(item, state)))
 
     def get_work_view(self, caller: Caller) -> WorkModel:
         """Return the cached model of work for the repositories that the caller sees."""

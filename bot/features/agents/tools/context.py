@@ -12,7 +12,7 @@ from bot.api.comments import ListedComment, fetch_thread
 from bot.api.remarks import has_words_for_thread
 from bot.api.result_truncation import truncate_result
 from bot.basics.frozen import dataclass, field
-from bot.basics.vocabulary import Instant, IssueId, ItemKind
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, Relation
 from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.claims.full_texts import read_full_text
 from bot.features.agents.tools.comment_handover import CommentHandover
@@ -23,8 +23,10 @@ from bot.features.agents.tools.pull_report import add_pull_report_to_context
 from bot.features.agents.tools.wishes import list_early_wishes
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
+from bot.record.link import Link
 from bot.runner_api import agent_tools as tools
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.visibility import may_show_code
 from bot.work.status import WorkModel
 from bot.work.surrounding_plans import list_nearest_plans, list_surrounding_items
@@ -216,6 +218,9 @@ async def build_context_report(
     if joined_pull := find_joined_pull(item, state):
         other_issues = [other for other in list_pull_members(joined_pull, state) if other != item]
         result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in other_issues]
+    elif is_persons_pull(item, state):
+        closed = (end for link, end in visible_links if link == Link(item, Relation.CLOSES, end))
+        result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in sorted(closed)]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
     result["plan_comments"] = [*list_early_wishes(caller, item), *await collector.list_plan_comments(nearest_plans)]

@@ -28,8 +28,10 @@ from bot.runner_api.agent_tools import ContextReport, PullEntry
 from bot.runner_api.pull_rows import FailedCheck, PullDetails, ReviewRow
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items
-from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, list_flaw_names
+from bot.state.feature_tables.merge_tests import list_finished_tests
+from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_persons_pull, list_flaw_names
 from bot.state.model import State
+from bot.state.visibility import may_show_code
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_REPORTED_PULLS = 5
@@ -213,7 +215,21 @@ async def _add_pull_to_report(
     )
     result.reviews += await list_repair_instructions(caller, pull, reader, line_comments)
     result.reviews += reversed(reviews)
-    result.failures += ((name, failure) for failure in feedback.failures)
+    result.failures += ((name, failure) for failure in (*feedback.failures, *_list_failed_merge_test(caller, pull)))
+
+
+def _list_failed_merge_test(caller: Caller, pull: IssueId) -> list[CiFailure]:
+    """Return the last test of the merge of a person's ``pull`` as a failed check, if that failed on its head."""
+    state = caller.state
+    tests = list_finished_tests(pull, state) if is_persons_pull(pull, state) else []
+    if not (tests and (failures := tests[-1].failures)):
+        return []
+    is_current = state.head_commits.get(pull) in tests[-1].files[0].commits
+    if not (is_current and all(may_show_code(state, repo, pull.repo) for repo in failures.sources)):
+        return []
+    names = filter(None, map(caller.get_stored_text, failures.names))
+    summary = "\n".join((f"Newly failing ({failures.count}):", *names))
+    return [CiFailure(RunKind.GATE, "ecos's test of the merge", summary=summary)]
 
 
 def _find_branch_unless_fork(pull: IssueId, feedback: _PullFeedback) -> str | None:

@@ -118,7 +118,7 @@ async def _list_settled_remarks(caller: Caller, pull: IssueId, replies: Sequence
 
 def _add_place(row: ReviewRow, place: LinePlace, caller: Caller) -> None:
     row["path"] = strip_invisible_characters(read_span(place.path, caller.get_stored_text))
-    row["path_origin"] = "agent"  # Only an agent's pull request takes remarks.
+    row["path_origin"] = "agent"  # An agent may have named the file, even in a person's pull request.
     row["line"] = place.line
     row["commit"] = place.commit
     row["hunk"] = clean_output(read_span(place.code, caller.get_stored_text))

@@ -54,6 +54,7 @@ from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_
 from bot.features.pulls.merging.rehearsal_texts import (
     PinReader,
 )
+from bot.features.pulls.merging.repair_advice import may_offer_repair
 from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
 from bot.features.pulls.merging.testers import find_last_gap, preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
@@ -73,7 +74,7 @@ from bot.state.feature_tables.pull_tests import (
     find_commit_result,
     get_pull_tests,
 )
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker, takes_remarks
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker
 from bot.text.markdown.strip import strip_markdown
 from bot.work.endings import get_end_reason
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
@@ -248,7 +249,7 @@ def _describe_pull(
         has_question=any(find_open_question(issue, state) for issue in issues),
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
-        repairable=takes_remarks(pull, state),
+        repairable=may_offer_repair(pull, state),
         issues=[describe_issue(issue, pull, audience, language) for issue in issues],
     )
 

@@ -13,6 +13,7 @@ from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
 from bot.features.pulls.merging.outside.texts import explain_user_stop
 from bot.features.pulls.merging.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, OmissionReason
+from bot.features.pulls.merging.repair_advice import may_offer_repair
 from bot.features.pulls.merging.selection import list_pulls_in_cycle
 from bot.features.pulls.merging.tested_texts import (
     describe_failures,
@@ -32,7 +33,7 @@ from bot.state.feature_tables.merges import (
     find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
-from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.repairs import is_agent_pull, is_persons_pull, is_push_allowed
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -59,6 +60,8 @@ class _NoteValues:
     """How to merge it without the note's items. It is empty if ecos would not notice that they can merge too."""
     how_to_merge_all: Markdown
     is_by_agent: bool
+    repair_offer: Markdown
+    """The sentence that offers ``ecos repair`` for a person's pull request, or nothing."""
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
     is_foreseen: bool
@@ -92,7 +95,19 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
     is_by_agent = is_agent_pull(pinned.pull, audience.state)
-    return TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
+    words = TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
+    return words + _offer_repair(pinned.pull, audience, language) if pinned.stage is MergeStage.CONFLICT else words
+
+
+def _offer_repair(pull: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Return the sentence, after a blank, that says how to have the person's ``pull`` repaired, if it can be."""
+    state = audience.state
+    if not (is_persons_pull(pull, state) and may_offer_repair(pull, state)):
+        return Markdown("")
+    name = str(get_issue_ref(state, pull))
+    return TEXTS[language].repair_offer(
+        name=name, is_comment=audience.where is not None, is_asked=is_push_allowed(pull, state)
+    )
 
 
 def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
@@ -166,6 +181,7 @@ def explain_note(
         how_to_merge_alone=_say_how_to_ask(pull, audience, language) if is_current else Markdown(""),
         how_to_merge_all=_say_how_to_ask(item or find_requested_item(pull, audience), audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
+        repair_offer=_offer_repair(pull, audience, language),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
         is_comment=audience.where is not None,

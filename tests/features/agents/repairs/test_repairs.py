@@ -295,7 +295,6 @@ def test_agent_gets_no_repair_of_a_pull_request_from_a_fork_or_another_account(a
     shift.fail()
     shift.comment_and_settle("anna", PULL, "/ecos repair")
     assert not shift.repairs(agent)
-    assert shift.list_reply_texts(PULL)[-1].startswith("No agent can repair")
 
 
 @pytest.mark.guard

@@ -37,6 +37,7 @@ from bot.state.feature_tables.holds import (
     find_open_question,
     find_unsettled_question,
 )
+from bot.state.feature_tables.repairs import get_right_to_ask, is_persons_pull
 from bot.state.model import State
 from bot.text.relations import build_grammar_settings
 
@@ -58,7 +59,7 @@ def track_answers(inbound: Inbound, situation: Situation) -> Decision:
         facts += _evaluate_comment_as_answer(inbound, questions[-1], situation)
     elif isinstance(inbound, CommentWritten) and _is_ended_by_command_in_comment(questions[-1], situation):
         facts += _evaluate_comment_as_answer(inbound, replace(questions[-1], answer=None), situation)
-    elif isinstance(inbound, CommentDeleted):
+    elif isinstance(inbound, CommentDeleted) and not is_persons_pull(item, state):
         facts += _evaluate_deleted_comment(inbound, questions[-1], situation)
     if isinstance(inbound, CommentWritten) and not facts:
         facts += _replay_earlier_release(inbound, situation)
@@ -75,8 +76,9 @@ def _decide_submitted_answer(form: AnswerSubmitted | NoChangeConfirmed, situatio
     item = form.item
     question = find_open_question(form.item, situation.known)
     right = build_submitter_provenance(form.by, item.repo, situation).right
-    if not (_is_person(form.by, situation.known) and right.is_at_least(Permission.TRIAGE)):
-        refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
+    required_right = get_right_to_ask(item, situation.known)
+    if not (_is_person(form.by, situation.known) and right.is_at_least(required_right)):
+        refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", required_right.name.lower())
         return Decision((TerminalCommandAnswered((refusal,)),))
     outdated = Decision((TerminalCommandAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if question is None or question.not_planned or question.text != form.question:
@@ -93,10 +95,10 @@ def _may_be_answer(written: CommentWritten, state: State) -> bool:
     """Return whether the comment is the stored answer of the last question, or follows an open question.
 
     No comment answers a proposal to drop the issue as "not planned": only closing it or a release decides
-    that.
+    that. Nor does one answer on a person's pull request, where "I'll do it myself" must not lead to a push.
     """
     questions = QUESTIONS.of(state).get(written.item.id)
-    if not questions:
+    if not questions or is_persons_pull(written.item.id, state):
         return False
     question = questions[-1]
     if question.answer is not None:

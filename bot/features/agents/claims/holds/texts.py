@@ -1,12 +1,13 @@
 """Renders the comments that ecos posts for an agent, and the descriptions of holds for `ecos why`."""
 
-from bot.basics.vocabulary import TextId
+from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.mention import find_login_to_mention
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
 from bot.text.escape import escape_for_github
 from bot.text.templates import Markdown, MessageTemplates
@@ -26,22 +27,23 @@ def _render_holder_name(holder: ClaimHolder, audience: Audience) -> Markdown:
     return TEXTS[audience.language].who(agent=agent, login=holder.login)
 
 
-def _list_notified_logins(message: facts.QuestionPosted, state: State) -> list[str]:
+def _list_notified_logins(message: facts.QuestionPosted, item: IssueId | None, state: State) -> list[str]:
     """List whom the agent has named, and whoever gave it the work. "No change" is confirmed in the plan's review."""
-    questions = QUESTIONS.of(state).items()
-    item = next((item for item, asked in questions if asked[-1].text == message.text), None)
     starter = find_login_to_mention(item, state) if item and not message.needs_no_change else None
     logins = filter(None, (starter, *message.notified))
     return [*{login.casefold(): login for login in logins}.values()]
 
 
 def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
+    state = audience.state
+    item = next((item for item, asked in QUESTIONS.of(state).items() if asked[-1].text == message.text), None)
     return TEXTS[audience.language].question(
         who=_render_holder_name(message.by, audience),
         quote=_render_quote(message.text, audience),
-        mentions=Markdown(" ".join(f"@{login}" for login in _list_notified_logins(message, audience.state))),
+        mentions=Markdown(" ".join(f"@{login}" for login in _list_notified_logins(message, item, state))),
         not_planned=message.not_planned,
         needs_no_change=message.needs_no_change,
+        is_on_pull=item is not None and is_persons_pull(item, state),
     )
 
 

@@ -47,9 +47,11 @@ def may_take_repair(holder: ClaimHolder, item: IssueId, pull: IssueId, state: St
     The agent with priority may take it at once. Others may once that agent is gone: it is paused, has lost
     its claim, or has been silent for the claim's duration since the repair became necessary. An agent whose
     bot account opened ``pull`` without a claim has an hour. Work from the terminal stays with the terminal,
-    since it may be a person's.
+    since it may be a person's. Nobody has priority at a person's pull request.
     """
     claim = CLAIMS.of(state).get(item)
+    if item == pull:
+        return claim is None or not claim.is_repairing
     repair = get_repair_state(pull, state)
     if get_stored_marks(item, state).manual_assignees or (
         claim and (claim.stage is not ClaimStage.IN_REVIEW or not claim.holder.agent)
@@ -85,7 +87,7 @@ def begin_repair(
     handed_causes = tuple(cause.key for cause in list_repair_causes(pull, state) if cause.key not in postponed_keys)
     repair = replace(
         repair,
-        maker=repair.maker if call.by == TERMINAL_HOLDER else call.by.agent,
+        maker=repair.maker if call.by == TERMINAL_HOLDER or item == pull else call.by.agent,
         requests=tuple(
             _pin_request_to_current_head(request, pull, state, now)
             for request in repair.requests
@@ -138,6 +140,13 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
     handed = tuple(key for key in repair.handed if key not in unanswered)
     unfinished = replace(repair, requests=requests, handed=handed, excusable_after=None)
     return (RepairNoted(pull, unfinished),)
+
+
+def withdraw_push_requests(pull: IssueId, state: State) -> Fact:
+    """Return the fact after which no runner may push to the person's ``pull``, until somebody asks again."""
+    repair = get_repair_state(pull, state)
+    requests = tuple(request for request in repair.requests if not request.allows_push)
+    return RepairNoted(pull, replace(repair, requests=requests, handed=()))
 
 
 def resolve_handed_causes(pull: IssueId, state: State) -> Fact:

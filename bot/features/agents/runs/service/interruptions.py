@@ -14,7 +14,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.reasons import WorkStatus
-from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.status import build_work_for_readers, is_open_in_served_repo
 from bot.work.stops import find_stopped_plan, has_own_stop
 
 
@@ -26,7 +26,7 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
         return AgentAttemptEnding.STOPPED, "another installation of ecos goes on"
     if find_accepted_no_change(item, state):
         return AgentAttemptEnding.ASKED, "it needs no change"
-    if item.repo not in caller.works or not is_open_issue_in_served_repo(item, state):
+    if item.repo not in caller.works or not is_open_in_served_repo(item, state):
         return AgentAttemptEnding.STOPPED, "the issue is closed or gone"
     if has_own_stop(item, state) or find_stopped_plan(item, build_work_for_readers(state, None)):
         return AgentAttemptEnding.STOPPED, "a person stopped it"

@@ -61,7 +61,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.FAILED_ALIKE: "waiting since the same change has failed in three repositories (answer a question there)",
     TurnCause.RUNNING: "still running",
     TurnCause.RESERVED: "left to the fallback (`ecos run status` shows its state)",
-    TurnCause.OLD_RUNNER: "in a plan that runs together, which needs a newer runner",
+    TurnCause.OLD_RUNNER: "in need of a newer runner",
     TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
     TurnCause.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
     "(merge the open ones)",
@@ -107,7 +107,9 @@ class IssueSelector:
         self._backlog = backlog
         self._state = caller.state
         self._should_name_issues = is_preview and not params.issue
-        runner = replace(describe_runner(caller, params), can_join=params.can_join or is_preview)
+        runner = describe_runner(caller, params)
+        if is_preview:
+            runner = replace(runner, can_join=True, can_repair_persons_pulls=True)
         self.plan = runner.plan
         self.issue = runner.issue
         work = backlog.get_work_view(caller)

@@ -7,6 +7,7 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
+from bot.features.agents.runs.service.pull_lookups import fetch_push_refusal
 from bot.github import reader
 from bot.github.objects import FetchedItem
 from bot.record.clients import AgentAttemptEnding
@@ -14,6 +15,7 @@ from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.skills import hash_label_as_skill
@@ -117,6 +119,8 @@ class IssueChangeDetector:
         """
         if hash_stored_issue_text(caller, item) not in ("", agent_text_digest):
             return _EDITED_MESSAGE
+        if is_persons_pull(item, caller.state) and (refusal := await fetch_push_refusal(caller, item)):
+            return refusal
         version = _get_stored_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
         label = None if lacks_required_label(item, caller.state) else caller.state.policy.agent_rules.runner_label

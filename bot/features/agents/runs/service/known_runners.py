@@ -34,6 +34,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         is_operators=caller.for_terminal,
         declared_limits=convert_limits_to_settings(request.limits),
         can_join=request.can_join,
+        can_repair_persons_pulls=request.can_repair_persons_pulls,
         lacks_disk_space=request.lacks_disk_space,
         is_script=request.is_script,
     )
@@ -75,9 +76,13 @@ class KnownRunners:
             self.share(RunnerSighting(Runner(caller.holder.agent, request.runner), Duration(0)))
             return
         runner = describe_runner(caller, request)
-        if not request.wait:  # A new runner says that it can join only after its first answer.
-            runner = replace(runner, can_join=True)
-        runner = replace(runner, fallbacks=tuple(replace(other, can_join=runner.can_join) for other in fallbacks))
+        if not request.wait:  # A new runner says what it can do only after its first answer.
+            runner = replace(runner, can_join=True, can_repair_persons_pulls=True)
+        fallbacks = tuple(
+            replace(other, can_join=runner.can_join, can_repair_persons_pulls=runner.can_repair_persons_pulls)
+            for other in fallbacks
+        )
+        runner = replace(runner, fallbacks=fallbacks)
         self.share(RunnerSighting(runner, Duration(request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS)))
 
     def store_sighting(self, sighting: RunnerSighting, now: Instant) -> None:

@@ -24,7 +24,7 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.pull_tests import is_run_with_token
-from bot.work.status import is_open_issue_in_served_repo
+from bot.work.status import is_open_in_served_repo
 
 _ENDINGS_FOR_OLDER_RUNNERS = {
     AgentAttemptEnding.REPLIED: AgentAttemptEnding.PULL_REQUEST,
@@ -56,7 +56,7 @@ def build_listing(caller: Caller, params: types.List, runners: KnownRunners, can
     )
     run_rows = (
         _build_run_row(caller, item, run)
-        for item in sorted(item for item in agent_runs if is_open_issue_in_served_repo(item, state))
+        for item in sorted(item for item in agent_runs if is_open_in_served_repo(item, state))
         if item.repo in caller.sees and (run := agent_runs[item])
         if (run.attempts[-1].profile in profile_names if run.attempts else find_intervention_reason(item, state))
     )
@@ -67,7 +67,7 @@ def build_listing(caller: Caller, params: types.List, runners: KnownRunners, can
 
 def _has_issue_ended(caller: Caller, name: str) -> bool:
     try:
-        return not is_open_issue_in_served_repo(caller.resolve_item(name), caller.state)
+        return not is_open_in_served_repo(caller.resolve_item(name), caller.state)
     except UserMistake:  # deleted or hidden
         return True
 

@@ -8,9 +8,10 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage, RequestParked
-from bot.basics.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
+from bot.basics.vocabulary import Duration, Instant, IssueId, ItemState, Language, RepoId
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.claims.pull_lookup import fetch_pull_from_github
+from bot.features.agents.repairs.persons_pulls import explain_obstacle, fetch_push_obstacle
 from bot.features.agents.runs.branches import get_head_branch_name
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
@@ -36,6 +37,15 @@ async def fetch_pull_branch(caller: Caller, pull: IssueId, *, must_be_open: bool
     if branch is None:
         raise Outage(f"GitHub does not show {caller.format_item_name(pull)} at present")
     return branch
+
+
+async def fetch_push_refusal(caller: Caller, pull: IssueId) -> str:
+    """Say why the person's ``pull`` may get no push now, or return "". Raises Outage.
+
+    Its branch may have been protected since the request, or its author may have lost their rights.
+    """
+    obstacle = await fetch_push_obstacle(pull, caller.state, caller.access.github.send)
+    return explain_obstacle(obstacle, caller.format_item_name(pull), Language.ENGLISH) if obstacle else ""
 
 
 async def was_closed_unmerged(caller: Caller, pull: IssueId) -> bool:

@@ -31,7 +31,12 @@ from bot.features.agents.runs.service.job_description import add_attempt_to_job,
 from bot.features.agents.runs.service.joint_selection import build_preview_state
 from bot.features.agents.runs.service.known_runners import KnownRunners, describe_runner
 from bot.features.agents.runs.service.postponements import Postponements
-from bot.features.agents.runs.service.pull_lookups import ConflictPoller, fetch_pull_branch, was_closed_unmerged
+from bot.features.agents.runs.service.pull_lookups import (
+    ConflictPoller,
+    fetch_pull_branch,
+    fetch_push_refusal,
+    was_closed_unmerged,
+)
 from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
@@ -53,6 +58,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -189,7 +195,12 @@ class AttemptStarter:
         if job is not None:
             self.known_runners.note_passed_over(caller, params.runner, ())
             return types.NextResult(
-                slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True, takes_disk_space=True
+                slots=slots,
+                job=job,
+                waiting=waiting_repositories,
+                takes_can_join=True,
+                takes_disk_space=True,
+                takes_persons_pulls=True,
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
@@ -216,6 +227,7 @@ class AttemptStarter:
             more=bool(busy or may_find_work_soon),
             takes_can_join=True,
             takes_disk_space=True,
+            takes_persons_pulls=True,
             waiting=waiting_repositories,
         )
 
@@ -236,6 +248,9 @@ class AttemptStarter:
             self._postponements.postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
             return None
         try:
+            if item == pull and (refusal := await fetch_push_refusal(caller, item)):
+                self._postponements.postpone_start(caller, item, refusal)
+                return None
             branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
             return await describe_job(caller, item, pull, branch)
         except Outage as outage:
@@ -261,7 +276,9 @@ class AttemptStarter:
         item = booking.item
         profile = caller.holder.agent
         now = caller.ports.now()
-        pull = find_closing_pull(item, caller.state)
+        pull = (
+            caller.state.items[item] if is_persons_pull(item, caller.state) else find_closing_pull(item, caller.state)
+        )
         is_held = find_booking_claim(booking, caller.state) and item.repo in caller.works
         is_held = is_held and not is_standing_back(caller.state)
         if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):

@@ -8,6 +8,7 @@ from bot.features.pulls.merging.dropped_work import list_pulls_with_dropped_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import MARKS
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
+from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.imports import is_filled_by_scan
 from bot.work.plan import compute_progress, find_remaining_items
@@ -29,6 +30,7 @@ def find_asked_work(work: WorkModel, runners: Sequence[Runner]) -> set[IssueId]:
     for plan in plans:
         asked |= {plan, *find_remaining_items(plan, work)}
     asked |= {pull for pull in list_pulls_with_dropped_work(state) if work.sees(pull.repo)}
+    asked |= {pull for pull in REPAIRS.of(state) if is_push_allowed(pull, state) and work.sees(pull.repo)}
     unvisited = [*asked]
     while unvisited:
         awaited = {*work.list_awaited_items(unvisited.pop())} - asked

@@ -82,7 +82,7 @@ def count_closed_pulls(budget: ProfileBudget) -> int:
     state = budget.state
     still_open = set[IssueId]()
     for item, run in AGENT_RUNS.of(state).items():
-        if run.pull and run.attempts[-1].profile == budget.profile:
+        if run.pull and run.pull != item and run.attempts[-1].profile == budget.profile:
             pull = state.items.get(run.pull)
             is_open = pull.is_open_pull if pull else item in CLAIMS.of(state)
             if is_open:

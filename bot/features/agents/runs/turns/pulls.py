@@ -48,9 +48,9 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
             return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
         if not pinned.is_mended:
             return TurnCause.MERGE_STOPPED
+    if is_repair_given_up(pull, state):
+        return TurnCause.UNREPAIRED
     if is_agent_pull(pull, state):
-        if is_repair_given_up(pull, state):
-            return TurnCause.UNREPAIRED
         if list_repair_causes(pull, state):
             has_issue = find_issue_for_repair(pull, state) is not None
             return TurnCause.BLOCKED if has_issue else TurnCause.UNFINISHED_PULL

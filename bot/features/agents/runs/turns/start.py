@@ -45,7 +45,7 @@ class StartChecker:
         """Return why the runner does not start ``issue``, or None. ``pull`` is the pull request to repair."""
         if obstacle := self.eligibility.find_obstacle(issue):
             return obstacle
-        if joint_plan and not self.runner.can_join:
+        if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
             return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):

@@ -1,0 +1,16 @@
+"""Decides where a view may offer ``ecos repair`` for a pull request."""
+
+from bot.basics.vocabulary import IssueId
+from bot.features.pulls.merging.selection import is_by_outsider
+from bot.state.feature_tables.merges import UntestedReason, find_merge_request
+from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull, takes_remarks
+from bot.state.model import State
+
+
+def may_offer_repair(pull: IssueId, state: State) -> bool:
+    """Return whether ``ecos repair`` would take ``pull``, as far as ecos knows without asking GitHub."""
+    if not is_persons_pull(pull, state):
+        return takes_remarks(pull, state)
+    merge = find_merge_request(pull, state)
+    was_found_untrusted = merge is not None and merge[1].test_plan.untested is UntestedReason.UNTRUSTED
+    return is_open_same_repo_pull(pull, state) and not (was_found_untrusted or is_by_outsider(pull, state))

@@ -1,0 +1,178 @@
+"""The repair of a person's pull request on the simulated GitHub, where the test plays the runner."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import Permission
+from bot.features.agents.repairs.persons_pulls import PushObstacle, fetch_push_obstacle
+from bot.features.agents.runs.merge_test_facts import MergeTestCalled
+from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turns.finder import TurnFinder
+from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.runner_api import runs
+from bot.runner_api.agent_tools import Context, Next
+from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, NamedFailures
+from bot.work.status import build_work_for_readers
+from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+
+pytestmark = pytest.mark.slow
+
+PULL = f"WAZAA#{NUMBER}"
+OPENING = acts.OpenPull("tom", WAZAA, "Mine", "", NUMBER, {"a.py": "1"}, head="tom/totals")
+
+
+class Desk(RunHarness):
+    """Tom, who may write, has opened ``PULL``. No issue has the label for agents."""
+
+    def __init__(self, **opening):
+        super().__init__(needs_label=True)
+        self.set_role(Permission.WRITE)
+        self.act(replace(OPENING, **opening))
+        self.settle()
+        self.pull = self.get_item_id(PULL)
+
+    def set_role(self, role):
+        self.act(acts.SetRole("anna", WAZAA, "tom", role))
+
+    def build_next_request(self, slot=1, **more):
+        return super().build_next_request(slot, **{"plan": None, "can_repair_persons_pulls": True} | more)
+
+    def request_repair(self, words=""):
+        self.comment_and_settle("anna", PULL, f"/ecos repair {words}")
+
+    def find_turn_cause(self):
+        finder = TurnFinder(build_work_for_readers(self.state, None), self.collect_live_facts())
+        return finder.find_turn(self.pull).cause if self.pull in finder.asked_work else None
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("opening", "role", "words"),
+    [
+        ({"fork": True}, Permission.WRITE, "it comes from a fork"),
+        ({}, Permission.TRIAGE, "its author is a bot or has no write rights"),
+    ],
+)
+def test_code_of_a_fork_or_an_outsider_is_refused_with_the_reason(opening, role, words):
+    desk = Desk(**opening)
+    desk.set_role(role)
+    desk.request_repair()
+    assert words in desk.list_reply_texts(PULL)[-1]
+    assert desk.next().job is None
+
+
+@pytest.mark.guard
+def test_default_and_protected_branches_get_no_push():
+    desk = Desk()
+
+    def find_obstacle(change):
+        async def send(call):
+            answer = await desk.log_calls.ports.github.send(call)
+            return replace(answer, body=change(answer.body))
+
+        return desk.run(fetch_push_obstacle(desk.pull, desk.state, send))
+
+    def come_from_default(body):
+        return {**body, "head": {**body["head"], "ref": body["base"]["ref"]}} if "head" in body else body
+
+    assert find_obstacle(lambda body: body) is None
+    assert find_obstacle(lambda body: {**body, "protected": True}) is PushObstacle.PROTECTED_BRANCH
+    assert find_obstacle(come_from_default) is PushObstacle.DEFAULT_BRANCH
+
+
+@pytest.mark.guard
+def test_command_that_an_edit_adds_allows_no_push():
+    desk = Desk()
+    comment = desk.comment("anna", PULL, "Hm.")
+    desk.settle()
+    desk.edit_comment("anna", comment, "/ecos repair")
+    desk.settle()
+    assert "Write the command in a new comment." in desk.list_reply_texts(PULL)[-1]
+    assert desk.next().job is None
+
+
+@pytest.mark.guard
+def test_author_who_loses_their_rights_after_the_request_gets_no_push_and_no_further_attempt():
+    desk = Desk()
+    desk.request_repair()
+    job = desk.job()
+    desk.set_role(Permission.TRIAGE)
+    answer = desk.ask(runs.Beat(PROFILE, job.token, 1, 0, text_digest=job.text_digest))
+    assert answer.stop is AgentAttemptEnding.STOPPED
+    desk.end(job, answer.stop)
+    desk.wait(11 * 60_000)
+    assert "has no write rights" in desk.next().message
+
+
+@pytest.mark.guard
+def test_agent_gets_the_failed_test_of_the_merge_and_no_text_of_an_outsider():
+    desk = Desk()
+    issue = desk.create_issue("stranger", "WAZAA", "Outside title", "Outside words")
+    desk.edit_body("tom", PULL, f"Own words. Closes {issue.removeprefix('WAZAA')}")
+    desk.comment_and_settle("stranger", PULL, "Outside remark")
+    name = desk.log_calls.build_text("test_totals", desk.pull)
+    files = MergedFiles(desk.pull.repo, ("base", desk.state.head_commits[desk.pull]))
+    test = MergeTest(MergeTestOutcome.FAILED, (files,), failures=NamedFailures((name.id,), 1, (desk.pull.repo,)))
+    desk.run(desk.log_calls.submit_and_await_decision(MergeTestCalled(desk.pull, test), name))
+    desk.request_repair("round it")
+    context = desk.call("ada", Context(desk.job().item))
+    assert len(context["joined_issues"]) == 1
+    assert all(words in str(context) for words in ("Own words", "round it", "test_totals"))
+    assert "Outside" not in str(context)
+
+
+def test_one_request_gives_one_repair_and_later_failures_start_no_agent():
+    desk = Desk()
+    desk.act(acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER))
+    desk.request_repair()
+    assert desk.find_turn_cause() is TurnCause.NO_RUNNER
+    assert not desk.call("ada", Next(repository="WAZAA")).get("needs_repair")
+    job = desk.job()
+    assert (job.is_persons_pull, job.branch) == (True, "tom/totals")
+    assert job.needs_repair == ("checks-failed", "repair-requested")
+    desk.act_and_settle(acts.Push, "tom", PULL)
+    assert desk.beat(job).stop is None
+    assert desk.job().resumed
+    desk.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    desk.act(acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER))
+    desk.settle()
+    assert (desk.next().job, desk.find_turn_cause()) == (None, None)
+    assert desk.pull not in CLAIMS.of(desk.state)
+    assert get_profile_account(PROFILE, desk.state).opened == 0
+    desk.request_repair()
+    assert desk.job(issue=PULL).is_persons_pull
+
+
+@pytest.mark.guard
+def test_plain_comment_answers_no_question_and_stop_calls_the_repair_off():
+    desk = Desk()
+    desk.request_repair()
+    for _ in range(2):
+        desk.end(desk.job(), AgentAttemptEnding.TESTS_FAILED)
+    desk.settle()
+    desk.comment_and_settle("anna", PULL, "I will do it myself.")
+    assert desk.next().job is None
+    desk.comment_and_settle("anna", PULL, "/ecos stop")
+    assert find_open_question(desk.pull, desk.state) is None
+    assert desk.next().job is None
+    assert any("needs no answer any more" in text for text in desk.list_reply_texts(PULL))
+
+
+@pytest.mark.parametrize(
+    "act", [acts.CloseIssue("tom", WAZAA, NUMBER), acts.Comment("tom", WAZAA, NUMBER, "/ecos stop")]
+)
+def test_closing_or_stopping_ends_the_attempt_and_leaves_no_work(act):
+    desk = Desk()
+    desk.request_repair()
+    job = desk.job()
+    desk.act(act)
+    desk.settle()
+    assert desk.beat(job).stop is AgentAttemptEnding.STOPPED
+    desk.end(job, AgentAttemptEnding.STOPPED)
+    assert (desk.next().job, desk.find_turn_cause()) == (None, None)
+    assert desk.pull not in CLAIMS.of(desk.state)
