@@ -14,7 +14,7 @@ from bot.features.oversight.awareness.ranking import list_plan_silences
 from bot.features.plans.rollup.data import PlanSummary
 from bot.features.pulls.checks.rendering import render_check_run
 from bot.orchestrator.say.dependency_findings import collect_dependency_findings
-from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
+from bot.state.feature_tables.ci_runs import CI_RUNS, explain_unstarted_run, list_latest_failed_runs
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
 from bot.work.endings import get_end_reason
@@ -193,6 +193,7 @@ class PlanPresenter:
                 {
                     "name": (run.name and self.audience.words(run.name)) or "workflow",
                     "url": f"{self.audience.pages}/{repository.name}/{run.page_path}",
+                    "why_unstarted": explain_unstarted_run(run, self.audience.words),
                 }
                 for run in list_latest_failed_runs(state, pull)
             ],

@@ -77,6 +77,8 @@ class SilenceRow(TypedDict):
 class FailedRunLink(TypedDict):
     name: str
     url: str
+    why_unstarted: str | None
+    """If it never started, GitHub's reason, which may be empty."""
 
 
 class CheckRow(TypedDict):

@@ -125,12 +125,12 @@ class WorkflowJob(GitHubShape):
     name: str = ""
     run_attempt: Id = 1
     conclusion: str | None = None
-    steps: tuple[WorkflowStep, ...] = ()
+    steps: tuple[WorkflowStep, ...] | None = None
 
     @property
     def failed_step(self) -> str | None:
         """The name of the first step that failed or was cancelled."""
-        for step in self.steps:
+        for step in self.steps or ():
             if step.conclusion == CANCELLED or IS_FAILURE_BY_CONCLUSION.get(step.conclusion or ""):
                 return step.name
         return None
@@ -138,6 +138,7 @@ class WorkflowJob(GitHubShape):
 
 class CheckAnnotation(GitHubShape):
     message: str | None = None
+    annotation_level: str | None = None
 
 
 COMPLETED_WORKFLOW_RUNS = ListEndpoint(

@@ -207,6 +207,8 @@ class RunSnapshot:
     """For a failure: when an agent found nothing to mend, so that the workflow is to run once more."""
     was_doubted: bool = False
     """Whether the workflow has had that second chance on this commit."""
+    why_unstarted: TextId | None = None
+    """GitHub's reason for not starting it, if ecos may read that."""
 
     @property
     def page_path(self) -> str:

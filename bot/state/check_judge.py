@@ -13,6 +13,7 @@ from bot.basics.vocabulary import Instant
 RECENT_PULLS_TO_SAMPLE = 5
 """The number of other pull requests from which ecos learns which checks to expect."""
 MAX_CHECK_NAME_LENGTH = 100
+MAX_REASON_LENGTH = 250
 CheckKey = int | str
 """What is the same for a check on every commit: the id of a workflow, whose runs may differ in name, or else a name."""
 
@@ -59,6 +60,17 @@ class CheckResult:
     """Whether it is a run that failed without jobs, as for an invalid workflow file. No pull request shows it."""
     on_draft: bool = False
     """Whether it is known to have begun while its pull request was a draft."""
+    why_unstarted: str | None = None
+    """For a failed check that never started, GitHub's reason, which is foreign text and may be empty."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnstartedChecks:
+    """The checks of a commit that are red since GitHub never started their jobs."""
+
+    names: tuple[str, ...]
+    reason: str = ""
+    """GitHub's reason for the first of them, if ecos may read it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,11 +167,18 @@ def list_check_names(checks: Iterable[CheckResult]) -> tuple[str, ...]:
     return tuple(sorted({clean_check_name(check.name) for check in checks}))
 
 
-def clean_check_name(name: str) -> str:
+def find_unstarted_checks(checks: Iterable[CheckResult]) -> UnstartedChecks | None:
+    """Name those of ``checks`` that never started, if there are any."""
+    unstarted = [check for check in checks if check.why_unstarted is not None]
+    reason = next(filter(None, (check.why_unstarted for check in unstarted)), "")
+    return UnstartedChecks(list_check_names(unstarted), reason) if unstarted else None
+
+
+def clean_check_name(name: str, max_length: int = MAX_CHECK_NAME_LENGTH) -> str:
     """Return a check's name as one short line that cannot end a code span or control a terminal."""
     visible = "".join(char if char.isprintable() else " " for char in name)
     line = " ".join(visible.replace("`", "'").split())
-    return line if len(line) <= MAX_CHECK_NAME_LENGTH else f"{line[:MAX_CHECK_NAME_LENGTH]}…"
+    return line if len(line) <= max_length else f"{line[:max_length]}…"
 
 
 def _has_run(check: CheckResult) -> bool:

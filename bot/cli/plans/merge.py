@@ -66,6 +66,11 @@ MERGING_OFF_NOTICE = (
 @click.argument("item")
 @click.option("--yes", is_flag=True, help="Merge without asking for confirmation.")
 @click.option(
+    "--without-ci",
+    is_flag=True,
+    help="Do without the checks on GitHub, unless a rule requires them. ecos's own tests still run.",
+)
+@click.option(
     "--despite-checks",
     is_flag=True,
     help="Merge also if checks fail, still run, or never come, and skip ecos's own test.",
@@ -96,6 +101,7 @@ def merge_command(
     item: str,
     *,
     yes: bool,
+    without_ci: bool,
     despite_checks: bool,
     despite_checks_of: tuple[str, ...],
     releases: tuple[str, ...],
@@ -131,6 +137,7 @@ def merge_command(
         despite_checks_of=waived,
         despite_checks=despite_checks,
         wait_for_pins=wait_for_pins,
+        without_ci=without_ci,
     )
     merge_list = _show_merge_list(environment, asked)
     may_ask_to_close = has_terminal() and not (yes or wants_json())
@@ -149,7 +156,7 @@ def merge_command(
     if not yes and _choose_to_wait(merge_list):
         wait_for_pins = True
         merge_list = _show_merge_list(environment, replace(asked, wait_for_pins=True))
-    if not (yes or _confirm_merge(merge_list, despite_checks=despite_checks)):
+    if not (yes or _confirm_merge(merge_list, asked)):
         raise UserMistake("nothing was merged")
     shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in merge_list.pulls)
     call_as_operator(
@@ -164,6 +171,7 @@ def merge_command(
             despite_checks_of=waived,
             listed_at=merge_list.listed_at,
             wait_for_pins=wait_for_pins,
+            without_ci=without_ci,
         ),
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
@@ -223,6 +231,8 @@ def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]
         return
     if row.note:
         yield f"It {row.note}"
+    if row.unawaited_checks:
+        yield row.unawaited_checks
     if despite_checks or row.despite_checks:
         yield "It is merged even if its checks fail, and ecos does not test the result."
     elif row.test:
@@ -268,13 +278,17 @@ def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeLi
     raise Outage(f"the bot has not read {file} yet: restart it, and ask again")
 
 
-def _confirm_merge(merge_list: MergeList, *, despite_checks: bool) -> bool:
+def _confirm_merge(merge_list: MergeList, asked: ListMerge) -> bool:
     if not has_terminal():
         if all(row.will_stop for row in merge_list.pulls):
             raise UserMistake(f"nothing of {merge_list.item} can be merged now. The list above says why")
         raise UserMistake("nothing was merged: run this on a terminal, or add --yes")
-    condition = "even if checks fail" if despite_checks else "once the checks pass"
-    if waived := [row.item for row in merge_list.pulls if row.despite_checks]:
+    condition = "once the checks pass"
+    if asked.despite_checks:
+        condition = "even if checks fail"
+    elif asked.without_ci:
+        condition = "without CI"
+    elif waived := [row.item for row in merge_list.pulls if row.despite_checks]:
         condition += f", except those of {', '.join(waived)}"
     amount = format_count(len(merge_list.pulls), "pull request")
     if stopping := sum(row.will_stop for row in merge_list.pulls):

@@ -27,7 +27,7 @@ from bot.features.oversight.review.data import (
 )
 from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
-from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks, JudgedChecks
+from bot.features.pulls.merging.arguments import CheckSummary, FailedCheckRow, JudgeChecks, JudgedChecks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import foresee_scope
 from bot.features.pulls.merging.observed_findings import list_comment_findings
@@ -277,7 +277,7 @@ def _describe_merge(merge: MergeProgress, name: str) -> str:
 
 
 def describe_checks(checks: CheckSummary) -> str:
-    results = [f"{failure.name or 'a check'} failed" for failure in checks.failed]
+    results = [*map(_describe_failed_check, checks.failed)]
     results += (f"{name} is running" for name in checks.running)
     results += (f"{name} was skipped" for name in checks.skipped)
     results += (f"{name} has not come" for name in checks.missing)
@@ -289,6 +289,15 @@ def describe_checks(checks: CheckSummary) -> str:
     if results:
         return ", ".join(results)
     return "none on GitHub" if checks.judged_head else "none known (GitHub was not asked)"
+
+
+def _describe_failed_check(check: FailedCheckRow) -> str:
+    name = check.name or "a check"
+    if check.why_unstarted is None:
+        return f"{name} failed"
+    return (
+        f"{name} never started (GitHub says: {check.why_unstarted})" if check.why_unstarted else f"{name} never started"
+    )
 
 
 def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:

@@ -20,7 +20,7 @@ from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
-from bot.state.feature_tables.ci_runs import list_failed_head_runs
+from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.work.plan import find_contained_work
@@ -158,6 +158,7 @@ def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> Revi
         waits=len(step.first),
         unread=step.unread,
         failing=bool(list_failed_head_runs(pull, state)),
+        never_started=has_only_unstarted_failures(pull, state),
         approved=bool(get_repair_state(pull, state).approvers),
         merge=_describe_merge_request(pull, viewer),
         in_plan=in_plan,

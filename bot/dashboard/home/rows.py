@@ -57,6 +57,8 @@ class ReviewRow:
     unread: int
     """The number of its dependencies that ecos cannot resolve."""
     failing: bool
+    never_started: bool
+    """Whether it is ``failing`` only since GitHub did not start its jobs."""
     approved: bool
     merge: MergeRow | None
     in_plan: bool

@@ -19,6 +19,7 @@ from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.conversation import describe_unanswered_comments
 from bot.features.oversight.review.data import NamedItem, UnansweredComment
 from bot.features.pulls.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
+from bot.features.pulls.merging.check_waivers import Waivers
 from bot.features.pulls.merging.listing import MergeListing
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.features.pulls.merging.selection import find_parts
@@ -62,6 +63,10 @@ class MergePage(TypedDict):
     is_running: bool
     may_write: bool
     may_turn_on: bool
+    without_ci: bool
+    """Whether the list is that of a merge without CI."""
+    reviewed: str | None
+    """The commits that the review page showed, if the viewer comes from there."""
 
 
 def _find_item(viewer: Viewer, request: Request) -> IssueId:
@@ -85,8 +90,10 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     readable = await list_readable_pin_repos(parts, viewer)
     readable |= await select_readable_repos({part.repo for part in parts}, viewer)
     described = describe_merge(item, listing, audience, language, readable=readable)
+    without_ci = "without_ci" in request.query
     if may_write and not described.is_running:
-        listing, prediction = await fetch_judged_listing(item, audience, send, requester=viewer.user)
+        waivers = Waivers(without_ci=without_ci)
+        listing, prediction = await fetch_judged_listing(item, audience, send, waivers, requester=viewer.user)
         described = describe_merge(item, listing, audience, language, prediction=prediction, readable=readable)
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
@@ -121,6 +128,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "is_running": described.is_running,
         "may_write": may_write,
         "may_turn_on": _may_enable_merging(viewer, request),
+        "without_ci": without_ci,
+        "reviewed": reviewed,
     }
 
 
@@ -150,7 +159,12 @@ def _parse_merge_form(item: str, form: Mapping[str, str]) -> RequestMerge:
         shown = tuple(ShownPull(*map(str, row)) for row in json.loads(form.get("shown", "")))
         listed_at = int(form.get("listed_at", 0))
         return RequestMerge(
-            item, shown, "despite_checks" in form, listed_at=listed_at, wait_for_pins=form.get("pins") == "wait"
+            item,
+            shown,
+            "despite_checks" in form,
+            listed_at=listed_at,
+            wait_for_pins=form.get("pins") == "wait",
+            without_ci="without_ci" in form,
         )
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")

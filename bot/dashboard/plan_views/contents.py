@@ -13,7 +13,7 @@ from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_item
 from bot.dashboard.plan_rows import DoneOfTotal, FirstItems
 from bot.features.oversight.review.data import NamedItem
 from bot.record.fact import PlanEntry
-from bot.state.feature_tables.ci_runs import list_latest_failed_runs
+from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.endings import is_dropped
@@ -67,6 +67,8 @@ class ItemLine(_LinePlacement):
     by: str
     pull: NamedItem | None
     failing: bool
+    never_started: bool
+    """Whether it is ``failing`` only since GitHub did not start its jobs."""
     waits_for: FirstItems
     blocks: int
     note: str
@@ -164,6 +166,7 @@ class PlanContents:
             "by": f"@{state.items[part].author.login}" if is_open_pull else taken_by.by if taken_by else "",
             "pull": viewer.describe_item(pull) if pull else None,
             "failing": self.work.is_open(part) and bool(list_latest_failed_runs(state, pull or part)),
+            "never_started": has_only_unstarted_failures(pull or part, state),
             "waits_for": describe_first_items(
                 [item for item in blockers if not is_dropped(item, state)], viewer, limit=2
             ),

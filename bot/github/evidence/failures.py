@@ -53,7 +53,7 @@ class _DetailedStep(ci.WorkflowStep):
 
 
 class _DetailedJob(ci.WorkflowJob):
-    steps: tuple[_DetailedStep, ...] = ()
+    steps: tuple[_DetailedStep, ...] | None = None
     html_url: str | None = None
 
 
@@ -216,5 +216,5 @@ async def _add_logs(github: FeedbackReader, failures: Sequence[CiFailure]) -> li
 async def _fetch_step_log(github: FeedbackReader, job: _DetailedJob) -> list[str]:
     """Fetch the lines of the step in which ``job`` failed."""
     log = await github.fetch_log(job.id)
-    starts = (step.started_at for step in job.steps if _may_have_failed(step.conclusion))
+    starts = (step.started_at for step in job.steps or () if _may_have_failed(step.conclusion))
     return extract_failed_step_lines(log, next(starts, None))

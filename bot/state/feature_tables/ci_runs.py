@@ -113,7 +113,20 @@ def convert_stored_run(run: RunSnapshot, read_text: Callable[[TextId], str | Non
     """Return ``run`` as the judge of checks takes it. Only a failed run has a name."""
     name = read_text(run.name) if run.name else None
     outcome = CheckOutcome.FAILED if run.failed else CheckOutcome.PASSED
-    return CheckResult(run.workflow, name or "", outcome, run.began, run.page_path)
+    why_unstarted = explain_unstarted_run(run, read_text)
+    return CheckResult(run.workflow, name or "", outcome, run.began, run.page_path, why_unstarted=why_unstarted)
+
+
+def explain_unstarted_run(run: RunSnapshot, read_text: Callable[[TextId], str | None]) -> str | None:
+    """Return GitHub's reason for not starting ``run``, which may be empty, or None if it has started."""
+    if blame_failure(run) is not CheckFailureCause.NOT_STARTED:
+        return None
+    return (read_text(run.why_unstarted) if run.why_unstarted else None) or ""
+
+
+def has_only_unstarted_failures(item: IssueId, state: State) -> bool:
+    """Return whether CI is red at ``item`` only since GitHub did not start its jobs."""
+    return {blame_failure(run) for run in list_latest_failed_runs(state, item)} == {CheckFailureCause.NOT_STARTED}
 
 
 def select_recent_runs(stored: Iterable[RunSnapshot]) -> list[RunSnapshot]:

@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
+from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pull_tests import list_stand_ins
@@ -39,6 +40,8 @@ class LandingFindings:
     """The newest commit of the branch before the merge."""
     checks: tuple[str, ...] = ()
     """The names of the checks that are pending, or have turned red. On a fine branch, those that have ended."""
+    unstarted: UnstartedChecks | None = None
+    """Those of the red ``checks`` that never started."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +56,8 @@ class Landing:
     plan: IssueId | None = None
     """The plan whose request had this pull request together with ``others``."""
     others: tuple[IssueId, ...] = ()
+    without_ci: bool = False
+    """Whether its request did without CI, so that a check which does not start is no news."""
 
     @property
     def was_overtaken(self) -> bool:
@@ -93,7 +98,7 @@ def is_held_by_library_branch(pull: IssueId, state: State) -> bool:
         for needed in list_built_on(pull, state)
     )
     return is_unsettled and not any(
-        pinned.pull == pull and request.ignores_checks(pinned)
+        pinned.pull == pull and request.waives_ci(pinned)
         for request in MERGE_REQUESTS.of(state).values()
         for pinned in request.waiting_pulls
     )

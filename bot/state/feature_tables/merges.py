@@ -8,6 +8,7 @@ from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinRehearsal
 from bot.record.snapshots import Actor
+from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
 from bot.state.table_index import derive_once
@@ -176,6 +177,29 @@ class MergeNote:
     user_test: UserTestOrder | None = None
     users: tuple[OutsideUser, ...] = ()
     """The users outside the merge whose tests have stopped it."""
+    unstarted: UnstartedChecks | None = None
+    """Those of the checks in ``names`` that never started."""
+
+    @property
+    def started_names(self) -> tuple[str, ...]:
+        """The ``names`` without the checks that never started."""
+        return tuple(name for name in self.names if not (self.unstarted and name in self.unstarted.names))
+
+
+@dataclass(frozen=True, slots=True)
+class UnawaitedChecks:
+    """The checks that the merge of a pull request does without, as its list names them."""
+
+    without_ci: bool = False
+    """Whether the request has ``--without-ci``."""
+    failed: tuple[str, ...] = ()
+    unstarted: UnstartedChecks | None = None
+    without_result: tuple[str, ...] = ()
+    """The checks that still run, were skipped, or have not come."""
+    of_dependencies: tuple[str, ...] = ()
+    """The checks that have not passed on the default branches into which its dependencies were merged."""
+    has_unseen: bool = False
+    """Whether GitHub says that a check has not passed which ecos does not see."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,6 +266,8 @@ class PinnedPull:
     """What ecos has last found of its stop, if that has changed since the request ended."""
     reach: ChangeReach = ChangeReach.ALL_USERS
     """Whom its merge can reach. It is all users unless ecos has read which files ``head`` changes."""
+    unawaited: UnawaitedChecks | None = None
+    """What a list shows of the checks that it does without. No guard reads this."""
 
     @property
     def is_mended(self) -> bool:
@@ -265,12 +291,14 @@ class MergeRequest:
     pulls: tuple[PinnedPull, ...]
     """The pull requests, in the order in which they are to be merged."""
     despite_checks: bool = False
-    """Whether to merge even if a check has failed or there are no checks."""
+    """Whether to merge without GitHub's checks, and without ecos's tests."""
     is_reported: bool = False
     entry: Index = Index(0)
     """The index of the log entry that stored the request."""
     listed_at: Instant = Instant(0)
     """When the list was made that the requester confirmed. A comment has none."""
+    without_ci: bool = False
+    """Whether to merge without GitHub's checks, but with ecos's tests."""
 
     @property
     def informed_at(self) -> Instant:
@@ -287,8 +315,12 @@ class MergeRequest:
         """The pull requests of the request that still wait to be merged."""
         return tuple(pinned for pinned in self.pulls if pinned.stage is MergeStage.WAITING)
 
-    def ignores_checks(self, pinned: PinnedPull) -> bool:
-        """Return whether one of its pull requests is merged despite its checks, and without ecos's test."""
+    def waives_ci(self, pinned: PinnedPull) -> bool:
+        """Return whether one of its pull requests is merged without those checks of GitHub that no rule requires."""
+        return self.without_ci or self.skips_tests(pinned)
+
+    def skips_tests(self, pinned: PinnedPull) -> bool:
+        """Return whether one of its pull requests is merged without ecos's own tests."""
         return self.despite_checks or pinned.despite_checks
 
 

@@ -16,7 +16,12 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
-from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
+from bot.state.feature_tables.ci_runs import (
+    CheckFailureCause,
+    blame_failure,
+    explain_unstarted_run,
+    list_failed_head_runs,
+)
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.repairs import is_agent_pull
@@ -98,7 +103,11 @@ def build_check_template_values(signal: AwarenessSignal, audience: Audience) -> 
     name = audience.words(run.name) if run and run.name else None
     is_after_merge = run is not None and blame_failure(run) is CheckFailureCause.DEPENDENCY_MERGED
     is_doubted = run is not None and bool(run.doubted_at)
-    cause = {"after_merge": is_after_merge, "doubted": is_doubted} if signal.rule is AwarenessRuleId.RERUN else {}
+    cause: dict[str, object] = {}
+    if signal.rule is AwarenessRuleId.RERUN:
+        cause = {"after_merge": is_after_merge, "doubted": is_doubted}
+    elif signal.rule is AwarenessRuleId.CI_NOT_STARTED:
+        cause = {"reason": (explain_unstarted_run(run, audience.words) if run else None) or ""}
     return {
         **cause,
         "repository": audience.render_repo_name(pull.repo),

@@ -20,6 +20,7 @@ from bot.orchestrator.say.wording import format_day, render_link_phrase, take_ro
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
+from bot.state.feature_tables.ci_runs import explain_unstarted_run
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
@@ -197,10 +198,11 @@ def _render_workflow_link(run: RunSnapshot, repo: RepoId, audience: Audience) ->
     """Render the name of the workflow, with a link to the workflow run."""
     words = audience.words(run.name) if run.name else None
     name = TEXTS[audience.language].workflow(name=truncate_line((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH))
-    if audience.where is None:
-        return name
-    repo_name = audience.state.repositories[repo].snapshot.name
-    return Markdown(f"[{name}]({audience.pages}/{repo_name}/{run.page_path})")
+    if audience.where is not None:
+        repo_name = audience.state.repositories[repo].snapshot.name
+        name = Markdown(f"[{name}]({audience.pages}/{repo_name}/{run.page_path})")
+    reason = explain_unstarted_run(run, audience.words)
+    return name if reason is None else TEXTS[audience.language].never_started(workflow=name, reason=reason)
 
 
 def _render_cycles(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:

@@ -11,6 +11,7 @@ from typing import TypeVar
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import InstallationId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
+from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, PushedRepository
 from bot.github.objects import to_instant
@@ -20,6 +21,7 @@ from bot.record.detail import FeatureDetail
 from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
 from bot.record.snapshots import RunKind, RunSnapshot
+from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.model import State
@@ -92,7 +94,10 @@ async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> 
     if request.own is None or event.source.repository is None:
         return (), ()
     repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
-    run = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
+    run, why_unstarted = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
+    if run and why_unstarted:
+        reason = make_salted_text(why_unstarted, request.salt(), Place(event.source.repository.id))
+        return (RunExamined(replace(run, why_unstarted=reason.id)),), (reason,)
     if run and run.failed and run.started and not run.on_default and _are_agents_at_work(request.state):
         # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
         run = compare_with_base(run, await _fetch_base_runs(run, repository))
@@ -107,15 +112,23 @@ def _are_agents_at_work(state: State) -> bool:
     return bool(CLAIMS.of(state)) or any(repair.maker for repair in REPAIRS.of(state).values())
 
 
-async def _examine_jobs(run: RunSnapshot, repository: _RepositoryReader, *, cancelled: bool) -> RunSnapshot | None:
-    """Return the failed ``run`` completed with what its jobs show, or ``None`` if they show that it is no result."""
+async def _examine_jobs(
+    run: RunSnapshot, repository: _RepositoryReader, *, cancelled: bool
+) -> tuple[RunSnapshot | None, str]:
+    """Return the failed ``run`` completed with what its jobs show, or ``None`` if they show that it is no result.
+
+    For a run that never started, the text is GitHub's reason.
+    """
     if run.kind is not RunKind.WORKFLOW:
-        return run
+        return run, ""
     jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
-        return None
-    is_failure_of_action = ci.conclude_without_own_jobs(jobs) is not None
-    has_passed = ci.conclude_run("failure", jobs) == ci.SUCCESS
+        return None, ""
+    if ci.conclude_without_own_jobs(jobs) is not None:  # Only ecos's Action has failed.
+        has_passed = not cancelled and ci.conclude_run("failure", jobs) == ci.SUCCESS
+        return replace(run, failed=False, name=None) if has_passed else None, ""
+    if (why_unstarted := await fetch_why_unstarted(jobs, repository.fetch_list)) is not None:
+        return replace(run, started=False), why_unstarted
     jobs = [job for job in jobs if not ci.is_own_job(job.name)]
     failed_jobs = [job for job in jobs if ci.IS_FAILURE_BY_CONCLUSION.get(job.conclusion or "")]
     cancelled_jobs = [job for job in jobs if job.conclusion == ci.CANCELLED]
@@ -124,14 +137,14 @@ async def _examine_jobs(run: RunSnapshot, repository: _RepositoryReader, *, canc
             job for job in cancelled_jobs[:MAX_CANCELLED_JOBS_EXAMINED] if await _has_timed_out(job, repository)
         ]
         if not timed_out_jobs:
-            return None
+            return None, ""
         failed_jobs += timed_out_jobs
     # A failed job cancels the rest of its matrix. Those jobs count only if no job failed.
     failed_jobs = failed_jobs or cancelled_jobs
-    if is_failure_of_action:
-        return replace(run, failed=False, name=None) if has_passed else None
     failed_steps = {ci.hash_name(job.name, job.failed_step or "") for job in failed_jobs if job.steps}
-    return replace(run, started=bool(failed_steps) or not failed_jobs, failed_steps=tuple(sorted(failed_steps)))
+    if failed_jobs and not failed_steps:  # They were cancelled in the queue.
+        return None, ""
+    return replace(run, failed_steps=tuple(sorted(failed_steps))), ""
 
 
 async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> bool:
@@ -172,7 +185,7 @@ async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> l
             base_runs.append(base)
         elif cancelled and base_runs:
             continue  # Merges in quick succession leave many of these, and each costs requests.
-        elif examined := await _examine_jobs(base, repository, cancelled=cancelled):
+        elif examined := (await _examine_jobs(base, repository, cancelled=cancelled))[0]:
             return [examined, *base_runs]
     return base_runs
 

@@ -163,6 +163,8 @@ class MergeListRow:
     """The kind of finding that a warning is."""
     details: tuple[Remark, ...] = ()
     """The evidence for a warning."""
+    unawaited_checks: str = ""
+    """The sentences that name the checks which its merge does without."""
 
 
 MAX_PAUSE_SECONDS = 1_800
@@ -182,6 +184,7 @@ class ListMerge:
     despite_checks_of: tuple[str, ...] = ()
     despite_checks: bool = False
     wait_for_pins: bool = False
+    without_ci: bool = False
 
     @property
     def pause_seconds(self) -> int:
@@ -230,6 +233,8 @@ class RequestMerge:
     """The time of the list that the person was shown. Changes that were asked for since then stop the merge."""
     wait_for_pins: bool = False
     """Whether to wait for a release or a move by hand, even if the tests pass with the old pin."""
+    without_ci: bool = False
+    """Whether to do without GitHub's checks, but not without ecos's tests."""
 
     @property
     def pause_seconds(self) -> int:
@@ -251,6 +256,8 @@ class FailedCheckRow:
     name: str
     url: str
     caused_by_change: bool
+    why_unstarted: str | None = None
+    """If it never started, GitHub's reason, which may be empty."""
 
 
 @dataclass(frozen=True, slots=True)

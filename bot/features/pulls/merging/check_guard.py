@@ -2,7 +2,8 @@
 
 from collections.abc import Iterable, Sequence
 
-from bot.basics.vocabulary import Duration, Instant
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.pulls.merging.candidate import WAIT, Halt
 from bot.features.pulls.merging.check_reports import STATES_THAT_MEET_RULES, PullChecks
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts
@@ -10,11 +11,13 @@ from bot.state.check_judge import (
     CheckOutcome,
     CheckReport,
     CheckResult,
+    find_unstarted_checks,
     list_check_names,
     list_required_checks,
     make_check_key,
 )
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.landings import BranchHealth
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, UnawaitedChecks
 
 CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
@@ -26,7 +29,7 @@ CHECK_OVERDUE_AFTER = Duration(60_000)
 
 def find_check_halt(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
-    if merge.request.ignores_checks(facts.pinned):
+    if merge.request.waives_ci(facts.pinned):
         return None
     checks = facts.checks
     report = checks.report
@@ -58,7 +61,7 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Halt | None:
         # A failed check that is run again may still lift the block.
         failure = find_check_halt(facts, merge) if halt.note and checks.report.failed else None
         return failure if failure and failure.is_wait else halt
-    if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.ignores_checks(facts.pinned):
+    if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.waives_ci(facts.pinned):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
     return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
 
@@ -76,6 +79,31 @@ def judge_merge_state_in_advance(facts: PullFacts, merge: MergeFacts) -> Halt | 
 def list_final_failures(report: CheckReport, dependency_merged_at: Instant) -> list[CheckResult]:
     """List the failed checks that stop a merge. One that began before a dependency was merged is run again."""
     return [check for check in report.failed if not dependency_merged_at or check.began > dependency_merged_at]
+
+
+def build_check_note(cause: MergeCause, checks: Sequence[CheckResult], *items: IssueId) -> MergeNote:
+    """Build the note that names ``checks``, and says which of them never started."""
+    return MergeNote(cause, list_check_names(checks), items, unstarted=find_unstarted_checks(checks))
+
+
+def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedChecks | None:
+    """Name each check that has not passed, and that the merge of a pull request does without."""
+    if merge.request.skips_tests(facts.pinned) or not merge.request.without_ci:
+        return None
+    checks = facts.checks
+    report = checks.report
+    pending = (*report.running, *report.skipped, *report.missing)
+    required = _select_required(pending, checks)
+    unsettled = (BranchHealth.RED, BranchHealth.PENDING)
+    branches = [landing.findings for _, landing in facts.landings if landing.findings.health in unsettled]
+    return UnawaitedChecks(
+        without_ci=True,
+        failed=list_check_names(check for check in report.failed if check.why_unstarted is None),
+        unstarted=find_unstarted_checks(report.failed),
+        without_result=list_check_names(check for check in pending if check not in required),
+        of_dependencies=tuple(sorted({name for branch in branches for name in branch.checks})),
+        has_unseen=checks.is_contradicted_by(facts.shown.mergeable_state),
+    )
 
 
 def _list_checks_that_may_start(facts: PullFacts, now: Instant) -> list[CheckResult]:
@@ -106,7 +134,7 @@ def _judge_failures(facts: PullFacts) -> Halt:
         cause = MergeCause.CHECKS_UNFINISHED
     else:
         cause = MergeCause.CHECKS_FAILED
-    return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, list_check_names(failed)))
+    return Halt(MergeStage.CHECKS_FAILED, build_check_note(cause, failed))
 
 
 def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Halt:
@@ -121,8 +149,8 @@ def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Halt:
     may_still_come = report.running or checks.results.open_gates or not is_overdue
     if absent and may_still_come:
         return _wait_for(MergeCause.REQUIRED_CHECKS_OPEN, absent, report.running)
-    unmet = list_check_names([*_list_failed_required(checks), *absent])
-    note = MergeNote(MergeCause.REQUIRED_CHECKS_FAILED, unmet) if unmet else None
+    unmet = [*_list_failed_required(checks), *absent]
+    note = build_check_note(MergeCause.REQUIRED_CHECKS_FAILED, unmet) if unmet else None
     return Halt(MergeStage.PROTECTED, note)
 
 
@@ -144,5 +172,5 @@ def _select_required(results: Iterable[CheckResult], checks: PullChecks) -> list
 
 
 def _wait_for(cause: MergeCause, awaited: Sequence[CheckResult], running: Sequence[CheckResult] = ()) -> Halt:
-    note = MergeNote(cause, list_check_names(awaited), running_checks=list_check_names(running))
+    note = replace(build_check_note(cause, awaited), running_checks=list_check_names(running))
     return Halt(MergeStage.WAITING, note)

@@ -60,14 +60,17 @@ def _summarize(report: CheckReport, pull: IssueId, audience: Audience) -> CheckS
         FailedCheckRow(
             name=clean_check_name(check.name),
             url=f"{audience.pages}/{repository}/{check.page_path}",
-            caused_by_change=check.outcome is CheckOutcome.FAILED and (check.page_path, check.name) not in excused,
+            caused_by_change=check.outcome is CheckOutcome.FAILED
+            and check.why_unstarted is None
+            and (check.page_path, check.name) not in excused,
+            why_unstarted=check.why_unstarted,
         )
         for check in report.failed
     ]
     return CheckSummary(
         passed=len(report.passed),
         failed=tuple(failed),
-        awaits_rerun=bool(failed)
+        awaits_rerun=any(check.why_unstarted is None for check in report.failed)
         and not list_final_failures(report, find_last_dependency_merge_time(pull, audience.state)),
         running=list_check_names(report.running),
         skipped=list_check_names(report.skipped),

@@ -1,4 +1,4 @@
-"""Applies ``--despite-checks-of``, and writes the command that overrides the checks of a pull request."""
+"""Applies ``--despite-checks-of``, and writes the command that merges without CI."""
 
 from collections.abc import Collection, Iterable
 
@@ -7,17 +7,20 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.pulls.merging.pin_choice import list_unforced_waits
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, PinnedPull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """Whose checks a request overrides."""
+    """What a request does without."""
 
     of_all: bool = False
+    """Whether it has ``--despite-checks``."""
     named: Collection[IssueId] = ()
+    """The pull requests that ``--despite-checks-of`` names."""
+    without_ci: bool = False
 
 
 def waive_checks(pulls: Iterable[PinnedPull], waived: Collection[IssueId]) -> tuple[PinnedPull, ...]:
@@ -44,8 +47,8 @@ def find_requested_item(pull: IssueId, audience: Audience) -> IssueId:
     return max(_list_requested_items(pull, audience), key=lambda asked: requests[asked].entry, default=pull)
 
 
-def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | None = None) -> str:
-    """Write the command that repeats the last request with ``pull``, and merges that one despite its checks.
+def format_command_without_ci(pull: IssueId, audience: Audience, item: IssueId | None = None) -> str:
+    """Write the command that repeats the last request with ``pull`` without CI. It turns off no test of ecos.
 
     With ``item``, it is a new request for that. Readers on GitHub get a comment for the thread of the request,
     and others a command for the terminal.
@@ -53,23 +56,7 @@ def format_waiver_command(pull: IssueId, audience: Audience, item: IssueId | Non
     state = audience.state
     requests = MERGE_REQUESTS.of(state)
     item = item or find_requested_item(pull, audience)
-    is_comment = audience.where is not None
-
-    def format_item(named: IssueId) -> str:
-        ref = get_issue_ref(state, named)
-        return str(ref) if is_comment else f'"{ref}"'
-
-    command = "/ecos merge" if is_comment else f"ecos merge {format_item(item)}"
+    command = "/ecos merge" if audience.where else f'ecos merge "{get_issue_ref(state, item)}"'
     if item in requests and list_unforced_waits(requests[item].pulls, state):
         command += " --wait-for-pins"
-    if item == pull:
-        return f"{command} --despite-checks"
-    options = [
-        f"--despite-checks-of {format_item(pinned.pull)}"
-        for pinned in (
-            requests[item].pulls if item in _list_requested_items(pull, audience) else [PinnedPull(pull, "", "")]
-        )
-        if pinned.pull == pull or (pinned.despite_checks and pinned.stage is not MergeStage.MERGED)
-        if audience.can_see_item(pinned.pull)
-    ]
-    return " ".join((command, *options))
+    return f"{command} --without-ci"

@@ -5,6 +5,7 @@ from datetime import datetime
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Instant
+from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.features.pulls.merging.remote_repository import RemoteRepository
 from bot.github import ci
 from bot.github.objects import to_instant
@@ -13,6 +14,7 @@ from bot.state.check_judge import CheckOutcome, CheckResult, classify_conclusion
 
 _DEPENDENCY_GATES = ("ecos", DEPENDENCIES_CHECK_NAME)
 _GREEN_OUTCOMES = (CheckOutcome.PASSED, CheckOutcome.SKIPPED)
+_RED_OUTCOMES = (CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +30,7 @@ class CiResults:
     @property
     def explains_unstable(self) -> bool:
         """Whether ecos sees why GitHub may call the commit unstable, such as a red job with ``continue-on-error``."""
-        has_red_check = any(check.outcome in (CheckOutcome.FAILED, CheckOutcome.UNFINISHED) for check in self.checks)
+        has_red_check = any(check.outcome in _RED_OUTCOMES for check in self.checks)
         return self.is_whole and (has_red_check or bool(self.open_gates))
 
     @property
@@ -50,7 +52,9 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository, *, ignored_eve
     for run in _list_newest_runs([run for run in runs if run.id not in ignored_runs]):
         needs_jobs = checks is None or _must_read_jobs(run, checks)
         jobs = await remote.fetch_list(ci.build_jobs_endpoint(run.id)) if needs_jobs else None
-        results += _list_run_results(run, jobs)
+        is_red = classify_conclusion(run.conclusion) in _RED_OUTCOMES
+        why_unstarted = await fetch_why_unstarted(jobs, remote.fetch_list) if jobs and is_red else None
+        results += _list_run_results(run, jobs, why_unstarted)
         listed_jobs.update(job.id for job in jobs or ())
     run_ids = {run.id for run in runs}
     own_runs = {run.id for run in runs if ci.is_own_check(run.name or "")}
@@ -103,16 +107,19 @@ def _list_newest_checks(checks: Sequence[ci.Check]) -> list[ci.Check]:
     return list(newest.values())
 
 
-def _list_run_results(run: ci.WorkflowRun, jobs: Sequence[ci.WorkflowJob] | None) -> Iterator[CheckResult]:
+def _list_run_results(
+    run: ci.WorkflowRun, jobs: Sequence[ci.WorkflowJob] | None, why_unstarted: str | None
+) -> Iterator[CheckResult]:
     """Yield the result of ``run``, and those of its ``jobs`` if they were read."""
     outcome = classify_conclusion(ci.conclude_run(run.conclusion, jobs or ()))
     result = CheckResult(
         key=run.workflow_id,
         name=run.name or run.path,
-        outcome=outcome,
+        outcome=outcome if why_unstarted is None else CheckOutcome.FAILED,
         began=_to_instant_or_zero(run.run_started_at or run.updated_at),
         page_path=f"actions/runs/{run.id}",
         lacks_jobs=outcome is CheckOutcome.FAILED and jobs == [],
+        why_unstarted=why_unstarted,
     )
     yield result
     if ci.is_own_check(result.name):
@@ -128,6 +135,7 @@ def _list_run_results(run: ci.WorkflowRun, jobs: Sequence[ci.WorkflowJob] | None
             outcome=job_outcome,
             page_path=f"runs/{job.id}",
             is_job=not is_unexcused,
+            why_unstarted=why_unstarted if job_outcome in _RED_OUTCOMES else None,
         )
 
 

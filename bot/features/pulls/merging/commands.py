@@ -82,6 +82,7 @@ from bot.text.mentions import ItemMention
 CANCEL_OPTION = "cancel"
 DESPITE_CHECKS_OPTION = "despite-checks"
 DESPITE_CHECKS_OF_OPTION = "despite-checks-of"
+WITHOUT_CI_OPTION = "without-ci"
 WAIT_FOR_PINS_OPTION = "wait-for-pins"
 RELEASE_OPTION = "release"
 _NAMED_RELEASE = re.compile(r"(?P<library>[\w@][\w./-]*)==?(?P<version>[\w.+-]*\w)", re.ASCII)
@@ -96,6 +97,7 @@ class Merge(Command):
     despite_checks_of: tuple[ItemMention, ...] = ()
     wait_for_pins: bool = False
     releases: tuple[NamedRelease, ...] = ()
+    without_ci: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,6 +156,8 @@ def _parse_merge_options(parser: ArgumentParser) -> Merge:
             command.cancel or command.despite_checks or command.despite_checks_of
         ):
             command = replace(command, despite_checks=True)
+        elif option == WITHOUT_CI_OPTION and not (command.cancel or command.without_ci):
+            command = replace(command, without_ci=True)
         elif option == WAIT_FOR_PINS_OPTION and not (command.cancel or command.wait_for_pins):
             command = replace(command, wait_for_pins=True)
         elif option == RELEASE_OPTION and not command.cancel:
@@ -180,6 +184,8 @@ def _format_options(command: Merge) -> tuple[str, ...]:
     words = [f"--{WAIT_FOR_PINS_OPTION}"] if command.wait_for_pins else []
     for release in command.releases:
         words += f"--{RELEASE_OPTION}", f"{release.library}={release.version}"
+    if command.without_ci:
+        words.append(f"--{WITHOUT_CI_OPTION}")
     if command.despite_checks:
         return (*words, f"--{DESPITE_CHECKS_OPTION}")
     for pull in command.despite_checks_of:
@@ -196,10 +202,11 @@ COMMAND_SPEC = CommandSpec(
     build=lambda _: Merge(),
     read=_parse_merge_options,
     words=_format_options,
-    usage="/ecos merge [--wait-for-pins] [--release <library>=<version>] "
+    usage="/ecos merge [--wait-for-pins] [--release <library>=<version>] [--without-ci] "
     "[--despite-checks|--despite-checks-of <item>|--cancel]",
     examples=(
         "/ecos merge",
+        "/ecos merge --without-ci",
         "/ecos merge --despite-checks",
         "/ecos merge --despite-checks-of acme/web#21",
         "/ecos merge --wait-for-pins",
@@ -291,13 +298,13 @@ async def _read_listing(
     unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     named = (name_lookup.look_up_mention(mention, audience.where, state) for mention in command.despite_checks_of)
-    waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)])
+    waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)], command.without_ci)
     prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
     try:
         pulls = listing.pin_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
-    pulls = add_outside_users(pulls, state, audience.can_name_repo)
+    pulls = prediction.add_unawaited_checks(add_outside_users(pulls, state, audience.can_name_repo))
     shown = foresee_halts(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.halted)
     warnings = await _read_warnings(MergeScope(shown, listing.observed), item, asked, asking)
     keys = list_warning_keys(shown, warnings, audience)
@@ -434,7 +441,7 @@ def _accept_request(
     if stray := list_stray_waivers(waived, [pinned.pull for pinned in pulls], situation.known):
         return CommandAnswer(MergeRefused(MergeRefusalReason.NOT_LISTED, stray, listed.left_out))
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
-    request = MergeRequest(requester, speaker.at, pulls, command.despite_checks)
+    request = MergeRequest(requester, speaker.at, pulls, command.despite_checks, without_ci=command.without_ci)
     shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
     shown = foresee_halts(shown, listed.held)
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)

@@ -188,7 +188,7 @@ async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send:
     """Look again at the red default branches, which may have been mended just before the request."""
     landings = dict(facts.landings)
     for merged, landing in facts.landings:
-        if landing.findings.health is BranchHealth.RED and not candidate.request.ignores_checks(facts.pinned):
+        if landing.findings.health is BranchHealth.RED and not candidate.request.waives_ci(facts.pinned):
             findings = await inspect_landing(merged, landing, candidate.audience.state, send, candidate.now)
             landings[merged] = replace(landing, findings=findings)
     return replace(facts, landings=tuple(landings.items()))

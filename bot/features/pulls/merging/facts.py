@@ -167,7 +167,7 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
     if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
         ended = replace(pinned, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
         store_pinned_pull(branch, fact.item, ended, index)
-        store_landing(branch, ended, index, now)
+        store_landing(branch, fact.item, ended, index, now)
 
 
 def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:

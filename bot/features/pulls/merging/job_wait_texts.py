@@ -1,7 +1,6 @@
 """Words why no runner takes the job on a pull request, and what a person can do. Every view shows these words."""
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.job_waits import JobObstacle, JobWait, find_untaken_job
 from bot.state.feature_tables.pull_tests import is_run_with_token
@@ -10,29 +9,24 @@ from bot.text.templates import Markdown, MessageTemplates
 _TEXTS = MessageTemplates(__file__)
 
 
-def explain_job_wait(
-    pull: IssueId, wait: JobWait, audience: Audience, language: Language, *, is_where_asked: bool = False
-) -> Markdown:
-    """Explain ``wait``, as the rest of a sentence that begins with the name of ``pull``."""
-    item = find_requested_item(pull, audience)
+def explain_job_wait(wait: JobWait, audience: Audience, language: Language) -> Markdown:
+    """Explain ``wait``, as the rest of a sentence that begins with the name of its pull request."""
     return _TEXTS[language].job_wait(
         kind=wait.kind,
         obstacle=(wait.obstacle or JobObstacle.NO_RUNNER).value,
         profile=wait.profile or "PROFILE",
         has_token=is_run_with_token(wait.profile, audience.state),
         closest=wait.closest,
-        waiver=format_waiver_command(pull, audience),
-        thread=audience.render_item_link(item) if audience.where and item != pull and not is_where_asked else "",
     )
 
 
-def announce_job_wait(pull: IssueId, wait: JobWait, audience: Audience, *, is_where_asked: bool) -> Markdown:
+def announce_job_wait(pull: IssueId, wait: JobWait, audience: Audience) -> Markdown:
     """Word the comment on ``wait``. It is never edited, so it speaks only for its time."""
-    words = explain_job_wait(pull, wait, audience, audience.language, is_where_asked=is_where_asked)
+    words = explain_job_wait(wait, audience, audience.language)
     return _TEXTS[audience.language].job_wait_announced(pull=audience.render_item_link(pull), words=words)
 
 
 def explain_untaken_job(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
     """Explain the wait of the job on ``pull``, if no runner can take it now."""
     wait = find_untaken_job(pull, audience.state)
-    return explain_job_wait(pull, wait, audience, language) if wait else None
+    return explain_job_wait(wait, audience, language) if wait else None

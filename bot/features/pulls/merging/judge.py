@@ -12,6 +12,7 @@ from bot.basics.vocabulary import IssueId, PinStage
 from bot.features.pulls.merging.candidate import WAIT, Halt, MarkReady, Merged, NextStep, ReadyToMerge, UpdateBranch
 from bot.features.pulls.merging.check_guard import (
     CHECKS_GRACE_PERIOD,
+    build_check_note,
     find_check_halt,
     judge_merge_state,
     judge_merge_state_in_advance,
@@ -19,7 +20,6 @@ from bot.features.pulls.merging.check_guard import (
 )
 from bot.features.pulls.merging.facts import REQUEST_LIFETIME
 from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts
-from bot.state.check_judge import list_check_names
 from bot.state.feature_tables.landings import BranchHealth, Landing
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 
@@ -179,17 +179,18 @@ def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: M
     findings = landing.findings
 
     def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:
-        return Halt(stage, MergeNote(cause, findings.checks, (merged,), findings.commit))
+        return Halt(stage, MergeNote(cause, findings.checks, (merged,), findings.commit, unstarted=findings.unstarted))
 
     if findings.health is BranchHealth.UNREAD:
         return WAIT
-    if merge.request.ignores_checks(facts.pinned):
+    if merge.request.skips_tests(facts.pinned):
         return None
-    if findings.health is BranchHealth.RED:
+    minds_ci = not merge.request.waives_ci(facts.pinned)
+    if minds_ci and findings.health is BranchHealth.RED:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
     if landing.was_overtaken and merge.request.entry < landing.entry:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_UNTESTED)
-    if findings.health is BranchHealth.PENDING:
+    if minds_ci and findings.health is BranchHealth.PENDING:
         return build_halt(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
     return None
 
@@ -265,8 +266,11 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
             yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
         if not (other.is_built_on_unseen_code or merge.request.despite_checks):
             yield _require(other, FactGroup.CHECKS)
-            if failed := list_check_names(list_final_failures(other.checks.report, other.dependency_merged_at)):
-                yield Halt(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_BROKEN, failed, (pull,)))
+            failed = list_final_failures(other.checks.report, other.dependency_merged_at)
+            if merge.request.without_ci:  # The list does not name its checks, so a real failure still counts.
+                failed = [check for check in failed if check.why_unstarted is None]
+            if failed:
+                yield Halt(MergeStage.DEPENDENCY, build_check_note(MergeCause.DEPENDENT_BROKEN, failed, pull))
 
 
 def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:

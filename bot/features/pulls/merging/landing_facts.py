@@ -36,13 +36,13 @@ def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
     return EMPTY_DECISION
 
 
-def store_landing(branch: State, pinned: PinnedPull, index: Index, now: Instant) -> None:
-    """Begin to watch the default branch, if ``pinned`` was just merged into it."""
+def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Index, now: Instant) -> None:
+    """Begin to watch the default branch, if ``pinned`` of the request for ``asked`` was just merged into it."""
     known = LANDINGS.of(branch).get(pinned.pull)
     if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
         return
     findings = LandingFindings(branch=pinned.base, commit=pinned.merge_commit)
-    landing = Landing(now, index, findings, pinned.judged_base)
+    landing = Landing(now, index, findings, pinned.judged_base, without_ci=MERGE_REQUESTS.of(branch)[asked].without_ci)
     # A library that is named alone after its plan's request has stopped leaves that plan half merged too.
     for item, request in sorted(MERGE_REQUESTS.of(branch).items(), key=lambda row: row[1].entry):
         others = tuple(other.pull for other in request.pulls if other.pull != pinned.pull)

@@ -9,7 +9,7 @@ from bot.features.pulls.merging.facts import REQUEST_LIFETIME, RESULT_RETENTION
 from bot.features.pulls.merging.landing_location import locate_landing
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.pulls import Send
-from bot.state.check_judge import CheckKey, CheckOutcome, CheckResult, list_check_names
+from bot.state.check_judge import CheckKey, CheckOutcome, CheckResult, find_unstarted_checks, list_check_names
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.model import State
@@ -33,7 +33,8 @@ async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: S
         may_appear = remote and landing.judged_base and now < landing.at + MAX_WAIT_FOR_START
         return landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE, checks=())
     health, checks = await _judge_branch(pull, replace(landing, findings=findings), state, remote, now)
-    return replace(findings, health=health, checks=list_check_names(checks))
+    unstarted = find_unstarted_checks(checks) if health is BranchHealth.RED else None
+    return replace(findings, health=health, checks=list_check_names(checks), unstarted=unstarted)
 
 
 async def _judge_branch(
@@ -48,6 +49,8 @@ async def _judge_branch(
     newest = checks if tip == findings.commit else await _fetch_checks(tip, remote)
     if tip != findings.commit:
         checks = {key: _update_result(check, newest.get(key)) for key, check in checks.items()}
+    if landing.without_ci:
+        checks = {key: check for key, check in checks.items() if check.why_unstarted is None}
     failed = _select_keys(checks, CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
     if age > HOUR and not list_latest_failed_runs(state, repository):
         failed &= newest.keys()  # The others were removed, or have passed on a commit in between.
@@ -57,7 +60,7 @@ async def _judge_branch(
     if turned_red := failed - _select_keys(before, CheckOutcome.FAILED):
         return BranchHealth.RED, [checks[key] for key in turned_red]
     pending = [checks[key] for key in _select_keys(checks, CheckOutcome.RUNNING)]
-    if age < MAX_WAIT_FOR_START and (absent := before.keys() - checks.keys()):
+    if age < MAX_WAIT_FOR_START and not landing.without_ci and (absent := before.keys() - checks.keys()):
         report = await fetch_branch_commit_report(findings.commit, remote, [findings.landed_on])
         pending += (before[key] for key in absent - {check.key for check in report.skipped})
     if pending and age < REQUEST_LIFETIME:

@@ -6,6 +6,7 @@ from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
 from bot.features.pulls.merging.candidate import WAIT, MergeCandidate
+from bot.features.pulls.merging.check_guard import find_unawaited_checks
 from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.dependencies import map_dependents
 from bot.features.pulls.merging.dropped_work import list_dropped_issues
@@ -68,7 +69,9 @@ async def fetch_prediction(
     """
     merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
-    reader = FactReader(merge, audience, reads, with_history=is_thorough)
+    # A list without CI names each check that is missing.
+    names_all_checks = is_thorough or merge.request.without_ci
+    reader = FactReader(merge, audience, reads, with_history=names_all_checks)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
 
     async def read_facts(pull: IssueId) -> None:
@@ -82,7 +85,7 @@ async def fetch_prediction(
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
-        if is_thorough or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+        if names_all_checks or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
             await reader.read(pull, FactGroup.CHECKS)
 
     own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
@@ -94,12 +97,14 @@ async def fetch_prediction(
     for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
     return MergePrediction(
         tuple(listing.pulls),
         listing.left_out,
         _list_halted_pulls(merge, unsure),
         asked_github=True,
         reaches=tuple(listing.reaches.items()),
+        unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
     )
 
 
@@ -127,6 +132,7 @@ def _imagine_request(
         at=max(audience.now or state.recorded_at, state.recorded_at),
         pulls=waive_checks(plan_pins(pulls.values(), state), waivers.named),
         despite_checks=waivers.of_all,
+        without_ci=waivers.without_ci,
         entry=Index(state.applied_index + 1),
     )
     if around:
@@ -138,7 +144,8 @@ def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or not request.waiting_pulls:
         return Waivers()
-    return Waivers(request.despite_checks, [pinned.pull for pinned in request.pulls if pinned.despite_checks])
+    named = [pinned.pull for pinned in request.pulls if pinned.despite_checks]
+    return Waivers(request.despite_checks, named, request.without_ci)
 
 
 def _collect_facts_one_by_one(

@@ -1,11 +1,12 @@
 """Defines the prediction of a merge. It is sent to the terminal, and stored with the reply to ``/ecos plan``."""
 
+from collections.abc import Iterable
 from enum import StrEnum
 from types import MappingProxyType
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, IssueId
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull, UnawaitedChecks
 
 
 class OmissionReason(StrEnum):
@@ -61,6 +62,12 @@ class MergePrediction:
     asked_github: bool = False
     reaches: tuple[tuple[IssueId, ChangeReach], ...] = ()
     """Whom each listed pull request can reach at the head commit that GitHub showed, if it was asked."""
+    unawaited: tuple[tuple[IssueId, UnawaitedChecks], ...] = ()
+    """The checks that the merge of a listed pull request would do without."""
+
+    def add_unawaited_checks(self, pulls: Iterable[PinnedPull]) -> tuple[PinnedPull, ...]:
+        unawaited = dict(self.unawaited)
+        return tuple(replace(pinned, unawaited=unawaited.get(pinned.pull)) for pinned in pulls)
 
     def will_stop(self, pull: IssueId) -> bool:
         return any(halted.pull == pull and halted.stage is not MergeStage.WAITING for halted in self.halted)

@@ -9,7 +9,12 @@ from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.arguments import MAX_DETAILED_PULLS
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
-from bot.features.pulls.merging.findings.shown import list_user_warning_keys, list_warning_keys, render_warning_mark
+from bot.features.pulls.merging.findings.shown import (
+    list_named_check_keys,
+    list_user_warning_keys,
+    list_warning_keys,
+    render_warning_mark,
+)
 from bot.features.pulls.merging.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outages import is_landing_overdue
 from bot.features.pulls.merging.pin_texts import announce_pins
@@ -31,6 +36,7 @@ from bot.features.pulls.merging.tested_texts import (
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
+    announce_unawaited_checks,
     describe_harm,
     describe_stage,
     explain_note,
@@ -39,7 +45,7 @@ from bot.features.pulls.merging.texts import (
 from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
-from bot.orchestrator.say.wording import render_item_names
+from bot.orchestrator.say.wording import MAX_LIST_ROWS, render_item_names
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import (
@@ -157,6 +163,7 @@ def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) 
     reader = PinReader(audience, language)
     wait = explain_note(pinned.note, pinned.pull, audience, language) if pinned.note else None
     sentences = (
+        announce_unawaited_checks(pinned, language),
         announce_test(pinned.test_plan, audience, language) if with_test and not pinned.despite_checks else None,
         announce_pins(pinned, reader),
         announce_update(pinned, language),
@@ -224,15 +231,25 @@ def render_merge_list(
     stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
     in_full = review_of is not None
+    names_checks = any(pinned.unawaited for pinned in taken)
     blocks = (
-        render_titled_list(title, rows, audience, in_full=in_full),
+        render_titled_list(title, rows, audience, in_full=in_full or names_checks),
         common_test,
         render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_full),
         _render_left_out_pulls(merge.left_out, audience),
         render_warnings(warnings, audience, review_of=review_of, in_full=in_full),
-        render_warning_mark(list_warning_keys(visible, warnings, audience)),
+        render_warning_mark(list_warning_keys(visible, warnings, audience) | _list_shown_check_keys(visible)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
+
+
+def _list_shown_check_keys(pulls: Sequence[PinnedPull]) -> set[str]:
+    """Return the keys of the checks that hold ``pulls``, unless their list is so long that it may be cut."""
+    return list_named_check_keys(pulls) if len(pulls) <= MAX_LIST_ROWS else set()
+
+
+def _is_without_ci(pulls: Iterable[PinnedPull]) -> bool:
+    return any(pinned.unawaited and pinned.unawaited.without_ci for pinned in pulls)
 
 
 def _list_many_pulls(pulls: Sequence[PinnedPull], audience: Audience, *, with_test: bool) -> Iterator[str]:
@@ -268,12 +285,13 @@ def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> st
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     ending = say.how_to_go_on() if all(pinned.has_stopped for pinned in message.pulls) else say.how_to_cancel()
-    return f"{render_merge_list(say.accepted(), message, audience)}{ending}"
+    title = say.accepted(without_ci=_is_without_ci(message.pulls))
+    return f"{render_merge_list(title, message, audience)}{ending}"
 
 
 def _render_unconfirmed(message: MergeUnconfirmed, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    listed = render_merge_list(say.foreseen(), message, audience)
+    listed = render_merge_list(say.foreseen(without_ci=_is_without_ci(message.pulls)), message, audience)
     return f"{say.unconfirmed(has_options=message.has_options)}\n\n{listed}".strip()
 
 
@@ -339,7 +357,8 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
         # The report names these users, so the next comment needs no further confirmation.
         users = [user for pinned in pulls if pinned.note for user in pinned.note.users]
         report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
-        report += f"{say.how_to_go_on()}\n\n{render_warning_mark(list_user_warning_keys(users, audience))}"
+        keys = list_user_warning_keys(users, audience) | _list_shown_check_keys(pulls)
+        report += f"{say.how_to_go_on()}\n\n{render_warning_mark(keys)}"
     return report.strip()
 
 

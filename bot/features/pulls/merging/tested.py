@@ -38,7 +38,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     """
     pinned = candidate.pinned
     state = candidate.audience.state
-    if candidate.request.ignores_checks(pinned) or not pinned.test_plan.profile:
+    if candidate.request.skips_tests(pinned) or not pinned.test_plan.profile:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
     if must_test_later(pinned, unmerged, state):

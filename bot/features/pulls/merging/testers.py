@@ -163,7 +163,7 @@ def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
     """Return the plan of the request that waits to merge ``pull``, or else the one that a new request would get."""
     match find_merge_request(pull, state):
         case request, pinned if pinned.stage is MergeStage.WAITING:
-            return MergeTestPlan() if request.ignores_checks(pinned) else pinned.test_plan
+            return MergeTestPlan() if request.skips_tests(pinned) else pinned.test_plan
         case _:
             is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
             return plan_merge_test(pull, head, state, is_trusted=is_trusted)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging import facts
-from bot.features.pulls.merging.check_waivers import find_requested_item, format_waiver_command
+from bot.features.pulls.merging.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.dropped_work import build_drop_note
 from bot.features.pulls.merging.ended_stops import can_recheck
@@ -23,6 +23,7 @@ from bot.features.pulls.merging.tested_texts import (
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import (
@@ -54,8 +55,10 @@ class _NoteValues:
     """The note's items that the reader may see, as they are written in a command."""
     commit: str
     running_checks: tuple[str, ...]
+    unstarted: UnstartedChecks | None
+    """The checks that never started. They are not among the ``names``."""
     waiver: str
-    """The command that merges the pull request despite its checks."""
+    """The command that merges the pull request without CI."""
     how_to_merge_alone: Markdown
     """How to merge it without the note's items. It is empty if ecos would not notice that they can merge too."""
     how_to_merge_all: Markdown
@@ -110,6 +113,13 @@ def _offer_repair(pull: IssueId, audience: Audience, language: Language) -> Mark
     )
 
 
+def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdown:
+    """Return the sentences that name each check which the merge of ``pinned`` does without, if there is any."""
+    if pinned.unawaited is None:
+        return Markdown("")
+    return TEXTS[language].unawaited_checks(checks=pinned.unawaited, lacks_test=pinned.test_plan.untested is not None)
+
+
 def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say that ``pull`` can be merged, and how to ask again for all that its request had."""
     state = audience.state
@@ -141,16 +151,18 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
     if landing is None:
         return None
     findings = landing.findings
-    failed = findings.checks if findings.health is BranchHealth.RED else ()
-    if not (failed or landing.was_overtaken):
+    red = findings.checks if findings.health is BranchHealth.RED else ()
+    if not (red or landing.was_overtaken):
         return None
+    unstarted = findings.unstarted
     repository = audience.state.repositories[pull.repo].snapshot.name
     return TEXTS[language].merged_with_harm(
         branch=findings.branch,
         commit=findings.commit[:7],
         landed_on=findings.landed_on[:7],
         judged=landing.judged_base[:7] if landing.was_overtaken else "",
-        failed=failed,
+        failed=[name for name in red if not (unstarted and name in unstarted.names)],
+        unstarted=unstarted,
         address=Markdown(f"{audience.pages}/{repository}/pull/{pull.number}"),
     )
 
@@ -172,12 +184,13 @@ def explain_note(
     is_current = item is not None or all(can_recheck(other) for _, other in requests)
     values = _NoteValues(
         pull=str(get_issue_ref(audience.state, pull)),
-        names=note.names,
+        names=note.started_names,
+        unstarted=note.unstarted,
         links=Markdown(", ").join(map(audience.render_item_link, visible)) or say.hidden_item(),
         refs=tuple(str(get_issue_ref(audience.state, named)) for named in visible),
         commit=note.commit[:7],
         running_checks=note.running_checks,
-        waiver=format_waiver_command(pull, audience, item),
+        waiver=format_command_without_ci(pull, audience, item),
         how_to_merge_alone=_say_how_to_ask(pull, audience, language) if is_current else Markdown(""),
         how_to_merge_all=_say_how_to_ask(item or find_requested_item(pull, audience), audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
@@ -192,7 +205,7 @@ def explain_note(
         outcome = note.gap.outcome.value if note.gap.outcome else ""
         return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
     pin_stage = find_pin_stage(pull, audience.state.head_commits.get(pull, ""), audience.state)
-    if note.cause is MergeCause.CHECKS_TO_RERUN and pin_stage is PinStage.UNMERGED:
+    if note.cause is MergeCause.CHECKS_TO_RERUN and pin_stage is PinStage.UNMERGED and not note.unstarted:
         return say.checks_await_pin(note=values)
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)

@@ -230,7 +230,7 @@ def _record_outcome(branch: State, pending: PendingAction, done: Done, index: In
     if outcome is not None:  # Also after a cancellation, which may have come too late.
         ended = replace(pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
         store_pinned_pull(branch, action.asked, ended, index)
-        store_landing(branch, ended, index, now)
+        store_landing(branch, action.asked, ended, index, now)
     elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
         store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 

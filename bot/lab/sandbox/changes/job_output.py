@@ -2,24 +2,20 @@
 
 from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.acts import EndWorkflow
-from bot.lab.sandbox.model.check_records import NEVER_STARTED, OUT_OF_TIME, Annotation
+from bot.lab.sandbox.model.check_records import OUT_OF_TIME, WHY_UNSTARTED, Annotation
 from bot.lab.sandbox.shapes.timestamps import iso
 
 _EXIT_CODE = "Process completed with exit code 1."
 _CANCELED = "The operation was canceled."
 _TOO_LONG = "The job has exceeded the maximum execution time of 10m0s"
-_BILLING = (
-    "The job was not started because recent account payments have failed or your spending limit "
-    "needs to be increased. Please check the 'Billing & plans' section in your settings"
-)
 _ERRORS = {"failure": _EXIT_CODE, "timed_out": _CANCELED, "cancelled": _CANCELED, OUT_OF_TIME: _CANCELED}
 """The runner's last word on the step, by how the job ended."""
 
 
 def write_annotations(act: EndWorkflow) -> tuple[Annotation, ...]:
     """Return the annotations of the job. Of the act's ``summary`` they have the last line."""
-    if act.conclusion == NEVER_STARTED:
-        return (_annotate(_BILLING, "failure"),)
+    if act.conclusion in WHY_UNSTARTED:
+        return (_annotate(WHY_UNSTARTED[act.conclusion], "failure"),)
     error = _ERRORS.get(act.conclusion)
     messages = (act.summary or "").strip().splitlines()[-1:]
     if act.conclusion == OUT_OF_TIME:

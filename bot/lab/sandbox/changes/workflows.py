@@ -12,8 +12,8 @@ from bot.lab.sandbox.model.check_records import (
     CONTINUED_ON_ERROR,
     INVALID_FILE,
     JOB_ENDINGS,
-    NEVER_STARTED,
     STATES,
+    WHY_UNSTARTED,
     CheckRun,
     CommitStatus,
     Output,
@@ -83,7 +83,7 @@ def _end_workflow(store: Store, by: By, job: CheckRun, pull: Issue | None, act: 
     else:
         made = checks.update(store, by, replace(job, id=run.jobs[-1], run=run.id))
     store = made.store
-    if act.conclusion not in (NEVER_STARTED, INVALID_FILE, "skipped"):
+    if act.conclusion not in (*WHY_UNSTARTED, INVALID_FILE, "skipped"):
         store = replace(store, logs=store.logs.set(run.jobs[-1], job_output.write_log(act, now)))
     payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run)}
     repo = store.repositories[run.repo]

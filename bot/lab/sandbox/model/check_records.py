@@ -10,13 +10,25 @@ CONCLUSIONS = (
 NEVER_STARTED, OUT_OF_TIME = "never_started", "out_of_time"
 INVALID_FILE = "invalid_file"
 CONTINUED_ON_ERROR = "continued_on_error"
+ACCOUNT_LOCKED, NO_RUNNER = "account_locked", "no_runner"
 JOB_ENDINGS = {
     NEVER_STARTED: "failure",
+    ACCOUNT_LOCKED: "failure",
+    NO_RUNNER: "cancelled",
     OUT_OF_TIME: "cancelled",
     INVALID_FILE: "failure",
     CONTINUED_ON_ERROR: "failure",
 }
 """More ways for a workflow to end, each with the conclusion of its job."""
+WHY_UNSTARTED = {
+    NEVER_STARTED: (
+        "The job was not started because recent account payments have failed or your spending limit "
+        "needs to be increased. Please check the 'Billing & plans' section in your settings"
+    ),
+    ACCOUNT_LOCKED: "The job was not started because your account is locked due to a billing issue.",
+    NO_RUNNER: "The job was not acquired by Runner of type hosted even after multiple attempts",
+}
+"""The endings of a job that has no steps and no log, each with its annotation."""
 STATES = ("error", "failure", "pending", "success")
 """Those of a commit status."""
 

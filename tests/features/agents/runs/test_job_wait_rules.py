@@ -126,12 +126,11 @@ def test_job_that_a_runner_without_leases_has_got_lacks_no_runner_for_a_while():
 
 def word_wait(language, kind, obstacle, *, has_token=False, closest=""):
     names = {"profile": "kilo", "has_token": has_token, "closest": closest}
-    waiver = "/ecos merge --despite-checks"
-    return TEXTS[language].job_wait(kind=kind, obstacle=obstacle.value, waiver=waiver, thread="", **names)
+    return TEXTS[language].job_wait(kind=kind, obstacle=obstacle.value, **names)
 
 
 @pytest.mark.parametrize("language", [Language.ENGLISH, Language.FRENCH])
-def test_each_kind_and_obstacle_has_its_own_words_and_only_a_test_can_be_waived(language):
+def test_each_kind_and_obstacle_has_its_own_words_and_none_advises_to_skip_a_test(language):
     words = {
         (kind, obstacle): word_wait(language, kind, obstacle)
         for kind in ("merge_test", "pin", "revert")
@@ -139,10 +138,10 @@ def test_each_kind_and_obstacle_has_its_own_words_and_only_a_test_can_be_waived(
     }
 
     assert len({*words.values()}) == len(words)
-    for (kind, obstacle), text in words.items():
+    for (_, obstacle), text in words.items():
         assert "`ecos run --agent kilo`" in text
         assert ("--jobs" in text) == (obstacle is JobObstacle.NOT_GRANTED)
-        assert ("--despite-checks" in text) == (kind == "merge_test")
+        assert "--despite-checks" not in text
 
 
 @pytest.mark.parametrize(

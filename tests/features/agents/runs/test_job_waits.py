@@ -50,8 +50,7 @@ def test_merge_without_a_runner_says_so_once_everywhere_until_a_runner_comes():
     [comment] = list_wait_comments(harness)
     for words in (listed.request[0].note, comment, read_brief(harness)):
         assert "waits for the test of its merge, but no runner is connected" in words
-    assert f"`/ecos merge --despite-checks-of gerivdb/{PULL}`" in comment
-    assert "write in" in comment
+    assert "--despite-checks" not in comment
     assert comment.startswith("@gerivdb As of this comment, ")
     assert not list_wait_comments(harness, harness.plan), "the person has asked on the terminal"
     assert listed.waits_for_runner

@@ -39,8 +39,15 @@ def make_pull(pull=LIB, *, pinned=(), shown=(), state="clean", unread=(), **fact
     )
 
 
-def make_merge(*pulls, left_out=(), now=NOW, despite_checks=False, **more):
-    request = MergeRequest(ANNA, ASKED_AT, tuple(facts.pinned for facts in pulls), despite_checks, entry=REQUEST_ENTRY)
+def make_merge(*pulls, left_out=(), now=NOW, despite_checks=False, without_ci=False, **more):
+    request = MergeRequest(
+        ANNA,
+        ASKED_AT,
+        tuple(facts.pinned for facts in pulls),
+        despite_checks,
+        entry=REQUEST_ENTRY,
+        without_ci=without_ci,
+    )
     return MergeFacts(
         request=request, pulls={facts.pinned.pull: facts for facts in (*pulls, *left_out)}, now=now, **more
     )

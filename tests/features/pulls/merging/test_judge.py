@@ -18,6 +18,7 @@ from tests.features.pulls.merging.judge_harness import (
     REQUEST_ENTRY,
     SITE,
     list_rows,
+    make_check,
     make_checks,
     make_merge,
     make_pull,
@@ -382,3 +383,35 @@ def test_broken_dependent_that_was_left_out_also_holds_the_other_library_of_a_pu
         APP: stop("dependency", "dependency-stopped", OTHER),
     }
     assert find_next_step(LIB, merge) == wait("dependent-pending", OTHER)
+
+
+@pytest.mark.parametrize(
+    ("facts", "next_step"),
+    [
+        ({"checks": FAILING}, MERGE),
+        ({"checks": RUNNING}, MERGE),
+        ({"checks": make_checks(expected=["tests"])}, MERGE),
+        ({"state": "unstable"}, MERGE),
+        ({"landings": ((OTHER, Landing(NOW, 1, LandingFindings(BranchHealth.RED))),)}, MERGE),
+        ({"landings": ((OTHER, Landing(NOW, 1, LandingFindings(BranchHealth.PENDING))),)}, MERGE),
+        (
+            {"landings": ((OTHER, Landing(NOW, 999, LandingFindings(BranchHealth.RED, landed_on="new"), "old")),)},
+            stop("dependency", "branch-untested", OTHER),
+        ),
+        ({"checks": FAILING, "test": TEST_DUE}, TEST_DUE),
+        ({"checks": FAILING, "test": TEST_FAILED}, TEST_FAILED),
+        (
+            {"checks": make_checks(tests="failed", required=["tests"]), "state": "blocked"},
+            stop("protected", "required-checks-failed", names=["tests"]),
+        ),
+    ],
+)
+def test_request_without_ci_keeps_the_tests_of_ecos_and_the_required_checks(facts, next_step):
+    assert find_next_step(LIB, make_merge(make_pull(**facts), without_ci=True)) == next_step
+
+
+@pytest.mark.parametrize(("why_unstarted", "merges"), [(None, False), ("", True)])
+def test_request_without_ci_is_held_by_a_left_out_dependent_only_for_a_check_that_ran(why_unstarted, merges):
+    checks = make_checks(results=[make_check("tests", "failed", why_unstarted=why_unstarted)])
+    merge = make_merge(make_library(), left_out=[make_pull(APP, checks=checks)], without_ci=True)
+    assert (find_next_step(LIB, merge) == MERGE) == merges

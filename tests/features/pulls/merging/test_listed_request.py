@@ -6,16 +6,14 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import Relation, Visibility
+from bot.basics.vocabulary import Relation
 from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
-from bot.features.pulls.merging.check_waivers import format_waiver_command
+from bot.features.pulls.merging.check_waivers import format_command_without_ci
 from bot.features.pulls.merging.dropped_work import fetch_dropped_issues, list_dropped_issues
 from bot.features.pulls.merging.listing import fetch_merge_listing
 from bot.features.pulls.merging.observed_findings import add_removal_findings
 from bot.features.pulls.merging.selection import select_pulls
 from bot.features.pulls.merging.tools.service import request_merge
-from bot.orchestrator.say.audience import Audience
-from bot.record.fact import RepositoryObserved
 from bot.record.policy import Agent, Policy
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
@@ -38,7 +36,7 @@ from tests.features.pulls.merging.canned_harness import (
     show_pull,
     show_user,
 )
-from tests.features.pulls.merging.judge_harness import ANNA, APP, ISSUE, LIB, NOW, SITE, list_rows, wait
+from tests.features.pulls.merging.judge_harness import ANNA, APP, ISSUE, LIB, NOW, list_rows, wait
 
 SHOWN_LIB = ShownPull("acme/lib#9", HEAD, "main")
 SHOWN_APP = ShownPull("acme/app#9", HEAD, "main")
@@ -69,7 +67,7 @@ def test_request_takes_only_the_shown_pull_requests():
 
 def test_waiver_is_only_for_the_named_pull_request():
     made = request(make_plan(), SHOWN_LIB, SHOWN_APP, waived=[APP])
-    assert {pinned.pull: made.ignores_checks(pinned) for pinned in made.pulls} == {LIB: False, APP: True}
+    assert {pinned.pull: made.skips_tests(pinned) for pinned in made.pulls} == {LIB: False, APP: True}
 
 
 @pytest.mark.parametrize(("listed_at", "informed_at"), [(NOW - 5, NOW - 5), (NOW + 5, NOW), (0, NOW)])
@@ -149,9 +147,9 @@ def test_announced_test_holds_although_its_runner_has_left():
     assert pinned.test_plan.profile == "coder"
 
 
-def test_command_that_waives_checks_names_only_that_pull_request_of_the_plan():
-    command = format_waiver_command(APP, CannedDesk(pin(), pin(APP)).audience)
-    assert command == 'ecos merge "acme/site#9" --despite-checks-of "acme/app#9"'
+def test_command_without_ci_asks_for_the_plan_again_and_repeats_no_option_that_skips_a_test():
+    command = format_command_without_ci(APP, CannedDesk(pin(despite_checks=True), pin(APP)).audience)
+    assert command == 'ecos merge "acme/site#9" --without-ci'
 
 
 def test_head_of_a_runners_work_holds_its_merge_until_ecos_has_read_it():
@@ -166,16 +164,3 @@ def test_list_warns_of_an_open_issue_whose_work_has_left_its_pull_request():
     listing = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send))
     caveats = asyncio.run(add_removal_findings((), listing.pulls, desk.state, desk.send))
     assert [(caveat.item, caveat.why) for caveat in caveats] == [(ISSUE, "work-removed")]
-
-
-def test_command_that_waives_checks_names_nothing_private_in_a_public_thread():
-    desk = CannedDesk(pin(despite_checks=True), pin(APP))
-    public = desk.state.repositories[APP.repo].snapshot
-
-    def hide(item):
-        snapshot = replace(desk.state.repositories[item.repo].snapshot, visibility=Visibility.PRIVATE)
-        desk.tell(RepositoryObserved(snapshot, 1))
-        return format_waiver_command(APP, Audience(desk.state, lambda _: None, "", public))
-
-    assert hide(LIB) == "/ecos merge --despite-checks-of acme/app#9"
-    assert hide(SITE) == "/ecos merge --despite-checks"

@@ -12,7 +12,7 @@ from bot.basics.vocabulary import Language, PinStage, Visibility
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
 from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
-from bot.features.pulls.merging.check_waivers import format_waiver_command
+from bot.features.pulls.merging.check_waivers import format_command_without_ci
 from bot.features.pulls.merging.listing import fetch_merge_listing
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.tools.service import ListOutdated, describe_merge, request_merge
@@ -105,7 +105,7 @@ def test_rehearsal_without_findings_outdates_no_list():
 
 def test_command_that_overrides_checks_repeats_the_choice_to_wait():
     desk = CannedDesk(pin(APP, awaits_pins=True))
-    assert "--wait-for-pins" in format_waiver_command(APP, desk.audience)
+    assert "--wait-for-pins" in format_command_without_ci(APP, desk.audience)
 
 
 def make_tried_plan():

@@ -165,7 +165,7 @@ def test_comment_and_merge_page_say_why_a_library_is_held_back(language, words):
     desk.end_checks(THIRD, conclusion="failure")
     desk.comment_and_settle("anna", desk.plan, "/ecos plan")
     assert desk.list_reply_texts(desk.plan)[-1].count(words) == 2
-    assert f"`/ecos merge --despite-checks-of gerivdb/{THIRD}`" in desk.list_reply_texts(desk.plan)[-1]
+    assert "`/ecos merge --without-ci`" in desk.list_reply_texts(desk.plan)[-1]
     assert words in Visitor(desk, "anna").html(locate("merge", desk))
 
 

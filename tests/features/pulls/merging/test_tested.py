@@ -89,6 +89,19 @@ def test_promised_test_holds_the_merge_after_its_runner_has_left_but_not_despite
     assert desk.list_merged() == [FIRST]
 
 
+def test_advice_for_a_job_that_never_started_leads_to_the_test_and_none_leads_past_its_failure():
+    desk = RunnerDesk()
+    desk.end_checks(FIRST, conclusion="never_started")
+    desk.comment_and_settle("anna", FIRST, "/ecos merge")
+    assert "`/ecos merge --without-ci`" in desk.read_thread(FIRST)
+
+    desk.offer(EVERYWHERE)
+    desk.comment_and_settle("anna", FIRST, "/ecos merge --without-ci")
+    desk.report("failed")
+    assert desk.list_stages(FIRST) == ["checks-failed"]
+    assert "--despite-checks" not in desk.read_thread(FIRST)
+
+
 def test_failure_stops_the_merge_and_the_next_request_tests_again():
     desk = RunnerDesk()
     desk.merge(FIRST)

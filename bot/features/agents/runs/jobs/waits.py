@@ -56,7 +56,7 @@ class JobWaitAnnounced(Message):
     pull: IssueId
     wait: JobWait
     is_where_asked: bool = False
-    """Whether it is written in the thread of the request, and not on ``pull``."""
+    """Unused. It is in the logs of earlier releases."""
     has_mention: bool = False
     """Whether it mentions who gave the work to agents. Of the comments on one wait, only the first does."""
 
@@ -85,7 +85,7 @@ def decide_job_wait(inbound: Inbound, situation: Situation) -> Decision:
     if wait is None or (stored and stored.is_for_same_job(wait)) or situation.now - wait.since > MAX_AGE_FOR_COMMENT:
         return changed
     if asked := _find_untold_request(pull, wait, situation.known):
-        changed += decide_reply(asked, JobWaitAnnounced(pull, wait, is_where_asked=True, has_mention=True), situation)
+        changed += decide_reply(asked, JobWaitAnnounced(pull, wait, has_mention=True), situation)
     return changed + decide_reply(pull, JobWaitAnnounced(pull, wait, has_mention=not asked), situation)
 
 
@@ -120,7 +120,7 @@ def _store_wait(branch: State, fact: JobWaitChanged, index: Index, now: Instant)
 
 
 def _render_announcement(message: JobWaitAnnounced, audience: Audience) -> str:
-    text = announce_job_wait(message.pull, message.wait, audience, is_where_asked=message.is_where_asked)
+    text = announce_job_wait(message.pull, message.wait, audience)
     mention = render_mention(message.pull, audience.state) if message.has_mention else ""
     return f"{mention} {text}".lstrip()
 

@@ -85,7 +85,7 @@ def _explain_untaken_revert(pull: IssueId, caller: Caller) -> str:
     wait = find_untaken_job(pull, caller.state)
     if wait is None or all(drop.at != wait.since for drop in list_pending_drops(pull, caller.state).values()):
         return ""
-    return explain_job_wait(pull, wait, _build_audience(caller), Language.ENGLISH)
+    return explain_job_wait(wait, _build_audience(caller), Language.ENGLISH)
 
 
 def _build_audience(caller: Caller) -> Audience:

@@ -182,7 +182,9 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     )
     yield from evidence.render_sections()
     merge = MergeAccepted(pulls, prediction.left_out, observed)
-    listed = render_merge_list(MERGE_TEXTS[audience.language].foreseen(), merge, audience, review_of=plan)
+    listed = render_merge_list(
+        MERGE_TEXTS[audience.language].foreseen(without_ci=False), merge, audience, review_of=plan
+    )
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
     with_old_pins = [pinned.pull for pinned in pulls if pinned.pins]
     names = render_item_names(with_old_pins, audience) if with_old_pins else ""

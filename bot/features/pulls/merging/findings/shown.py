@@ -5,10 +5,10 @@ after a restore.
 """
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from hashlib import sha256
 
-from bot.basics.vocabulary import CommentId, Instant
+from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.pulls.merging.outside.announcing import list_finding_keys
 from bot.features.pulls.merging.pin_choice import digest_findings
 from bot.features.pulls.merging.remote_repository import find_remote_repository
@@ -19,7 +19,7 @@ from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import CommentWritten
-from bot.state.feature_tables.merges import OutsideUser, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, OutsideUser, PinnedPull
 from bot.state.model import State
 
 _MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
@@ -32,6 +32,19 @@ _KINDS_WITHOUT_OWN_KEY = (
     FindingKind.NEW_SOURCE,
     FindingKind.OUTSIDE_USERS,
 )
+MAX_NAMED_CHECKS = 5
+"""The number of checks that the macro ``check_names`` shows."""
+_FAILED_CHECK = "failed-check"
+_SILENT_CHECK = "check-without-result"
+_BRANCH_CHECK = "check-of-dependency"
+_WARNING_BY_CAUSE = {
+    MergeCause.CHECKS_FAILED: _FAILED_CHECK,
+    MergeCause.CHECKS_UNFINISHED: _FAILED_CHECK,
+    MergeCause.WORKFLOW_INVALID: _FAILED_CHECK,
+    MergeCause.CHECKS_RUNNING: _SILENT_CHECK,
+    MergeCause.CHECKS_MISSING: _SILENT_CHECK,
+    MergeCause.CHECKS_SKIPPED: _SILENT_CHECK,
+}
 
 
 def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], audience: Audience) -> set[str]:
@@ -47,13 +60,50 @@ def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], 
             warnings.append((pinned.pull, digest))
         if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
             warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
-    keys = {_make_key(f"{item.repo}#{item.number} {heads.get(item)} {warning}") for item, warning in warnings}
+        if not pinned.has_stopped:
+            warnings += ((pinned.pull, warning) for warning in _list_unawaited_checks(pinned))
+    keys = {_make_item_key(item, heads.get(item), warning) for item, warning in warnings}
     users = (user for pinned in pulls if not pinned.despite_checks for user in pinned.outside_users)
     return keys | list_user_warning_keys(users, audience)
 
 
+def _list_unawaited_checks(pinned: PinnedPull) -> Iterator[str]:
+    """Yield a warning for each check that the merge does without, and one if ecos has no test either."""
+    checks = pinned.unawaited
+    if checks is None:
+        return
+    unstarted = checks.unstarted.names if checks.unstarted else ()
+    yield from (f"{_FAILED_CHECK} {name}" for name in checks.failed)
+    yield from (f"{_SILENT_CHECK} {name}" for name in (*unstarted, *checks.without_result))
+    yield from (f"{_BRANCH_CHECK} {name}" for name in checks.of_dependencies)
+    if checks.has_unseen:
+        yield "unseen-check"
+    if checks.without_ci and pinned.test_plan.untested:
+        yield "no-test"
+
+
+def list_named_check_keys(pulls: Iterable[PinnedPull]) -> set[str]:
+    """Return the keys of the checks that the waits and stops of ``pulls`` name. ``--without-ci`` may follow at once."""
+    keys = set()
+    for pinned in pulls:
+        note = pinned.note
+        if note is None or note.cause not in _WARNING_BY_CAUSE:
+            continue
+        unstarted = note.unstarted.names if note.unstarted else ()
+        warnings = (
+            *(f"{_WARNING_BY_CAUSE[note.cause]} {name}" for name in note.started_names[:MAX_NAMED_CHECKS]),
+            *(f"{_SILENT_CHECK} {name}" for name in unstarted[:MAX_NAMED_CHECKS]),
+        )
+        keys |= {_make_item_key(pinned.pull, pinned.head, warning) for warning in warnings}
+    return keys
+
+
 def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:
     return set(map(_make_key, list_finding_keys(users, audience.can_name_repo)))
+
+
+def _make_item_key(item: IssueId, head: str | None, warning: str) -> str:
+    return _make_key(f"{item.repo}#{item.number} {head} {warning}")
 
 
 def _make_key(warning: str) -> str:

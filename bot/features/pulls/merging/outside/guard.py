@@ -30,7 +30,7 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
     request = candidate.request
     state = candidate.audience.state
     due = [user for user in pinned.outside_users if user.tester and not user.failed_at]
-    if not due or request.ignores_checks(pinned):
+    if not due or request.skips_tests(pinned):
         return None
     if find_pin_stage(pinned.pull, pinned.head, state) not in (None, PinStage.UNMERGED):
         return None  # Its pins hold the merge, and may bring another head.

@@ -90,7 +90,8 @@ class _StepFinder:
         self._cause = pinned.note.cause if pinned.note else None
         self._is_merged = pinned.stage is MergeStage.MERGED
         is_merged_by_hand = self._is_merged and not pinned.judged_base
-        self._is_unguarded = request.ignores_checks(pinned) or is_merged_by_hand
+        self._skips_tests = request.skips_tests(pinned) or is_merged_by_hand
+        self._skips_checks = request.waives_ci(pinned) or is_merged_by_hand
         self._pin_stage = find_pin_stage(pinned.pull, pinned.head, state)
         self._unfinished = MergeStepState.HELD if pinned.has_stopped else MergeStepState.RUNNING
 
@@ -103,7 +104,7 @@ class _StepFinder:
         pinned = self._pinned
         if self._cause in _TEST_CAUSES:
             return MergeStepState.HELD if self._cause is MergeCause.TEST_FAULT else self._unfinished
-        if self._is_unguarded or not pinned.test_plan.profile:
+        if self._skips_tests or not pinned.test_plan.profile:
             return MergeStepState.SKIPPED
         if test := self.find_own_test():
             if test.gap:
@@ -136,7 +137,7 @@ class _StepFinder:
     def find_check_state(self) -> MergeStepState:
         if self._cause in _CHECK_CAUSES:
             return self._unfinished
-        if self._is_unguarded:
+        if self._skips_checks:
             return MergeStepState.SKIPPED
         if self._is_merged or self._cause in _CAUSES_AFTER_CHECKS:
             return MergeStepState.PASSED

@@ -59,6 +59,7 @@ from bot.features.pulls.merging.tested_texts import announce_test, announce_upda
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
+    announce_unawaited_checks,
     describe_stage,
     explain_halt,
     explain_omission,
@@ -106,7 +107,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     listing = MergeListing({}, ())
     prediction = None
     if not arguments.only_request:
-        waivers = Waivers(arguments.despite_checks, waived)
+        waivers = Waivers(arguments.despite_checks, waived, arguments.without_ci)
         send = choose_sender(item, audience, caller.ports)
         listing, prediction = await fetch_judged_listing(item, audience, send, waivers)
     _refuse_stray_waivers(waived, listing, audience)
@@ -205,6 +206,8 @@ def describe_merge(
     }
     pulls = listing.pin_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
     pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
+    if prediction:
+        pulls = prediction.add_unawaited_checks(pulls)
     scope = MergeScope(
         waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
@@ -217,6 +220,7 @@ def describe_merge(
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
             pin_findings=list_pin_findings(pinned, reader),
             may_keep_pins=may_keep_pins(pinned, state),
+            unawaited_checks=str(announce_unawaited_checks(pinned, language)),
             trial=digest_findings(pinned, state),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
@@ -299,7 +303,9 @@ async def request_merge(
     _refuse_stray_waivers(waived, listing, audience)
     pulls = waive_checks(pulls, waived)
     listed_at = Instant(max(0, min(arguments.listed_at, requested_at)))
-    request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at)
+    request = MergeRequest(
+        requester, requested_at, pulls, arguments.despite_checks, listed_at=listed_at, without_ci=arguments.without_ci
+    )
     call = MergeCalled(item, request)
     if not fits_into_one_entry(call):
         raise UserMistake(str(TEXTS[Language.ENGLISH].list_too_long(is_comment=False)))

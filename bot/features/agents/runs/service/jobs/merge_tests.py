@@ -51,7 +51,7 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
             )
         for request, pinned in list_moving_pulls(state, view.now):
             profile = pinned.test_plan.profile
-            if profile and pinned.pull not in due_tests and not request.ignores_checks(pinned):
+            if profile and pinned.pull not in due_tests and not request.skips_tests(pinned):
                 yield replace(describe_test_job(pinned.pull, profile, state), readiness=Readiness.COMING)
 
     async def build_order(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:

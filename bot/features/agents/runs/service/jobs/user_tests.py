@@ -42,7 +42,7 @@ class UserTestJobs(JobKind[ReportUserTest]):
             user = next(
                 (user for user in pinned.outside_users if user.tester and user.repo in state.repositories), None
             )
-            if user and pinned.pull not in due_tests and not request.ignores_checks(pinned):
+            if user and pinned.pull not in due_tests and not request.skips_tests(pinned):
                 job = describe_user_job(pinned.pull, user.repo, user.tester, (), state)
                 yield replace(job, readiness=Readiness.COMING)
 
