@@ -22,6 +22,7 @@ from bot.state.feature_tables.repairs import REPAIRS
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.agents.repairs.harness import PolledShift
+from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, WAZAA
 from tests.features.agents.runs.joint_harness import API, WEB, get_short_item_name
 from tests.replica.harness import build_seeded_store, parse_issue_name
@@ -434,3 +435,27 @@ def test_reply_to_a_remark_on_a_line_stands_at_that_line():
     (row,) = tab.visitor.json(night.path)["remarking"]["rows"]
     assert row["remark"]["text"] == "The scale (#2) gives them.\n\n- Always."
     assert (row["path"], row["may_pass_on"]) == ("a.py", False)
+
+
+@pytest.mark.parametrize(("role", "has_form"), [(Permission.WRITE, True), (Permission.TRIAGE, False)])
+def test_pull_request_of_a_person_takes_remarks_only_with_write_rights(role, has_form):
+    desk = Desk(by="anna")
+    desk.set_role(role)
+    name = f"gerivdb/{PULL.replace('#', '/')}"
+    tab = Tab(desk, "tom", f"/review/{name}")
+    assert bool(tab.labels) is has_form
+    assert ("/actions/changes" in tab.visitor.html(f"/issues/{name}")) is has_form
+    if has_form:
+        tab.type("What should change", "Use kilos")
+        tab.press(SEND)
+        assert "Use kilos" in str(desk.call("terminal", Context(desk.job().item))["reviews"])
+
+
+def test_review_of_a_persons_pull_request_shows_its_repair_and_takes_a_remark_on_a_line():
+    desk = Desk()
+    desk.push_repair()
+    tab = Tab(desk, "tom", f"/review/gerivdb/{PULL.replace('#', '/')}")
+    assert "Mended it." in tab.html
+    tab.remark_on_line(0, "1 + 1", "Use kilos")
+    tab.press(SEND)
+    assert desk.job().is_persons_pull

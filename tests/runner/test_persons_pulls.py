@@ -38,8 +38,8 @@ class Desk:
         await self.machine.lab.stage.rest()
         return effects[-1] if effects else None
 
-    async def open_pull(self, files, body="My own words.", **options):
-        opened = await self.do(acts.OpenPull(USER, API, "New totals", body, files=files, head=BRANCH, **options))
+    async def open_pull(self, files, body="My own words.", head=BRANCH, **options):
+        opened = await self.do(acts.OpenPull(USER, API, "New totals", body, files=files, head=head, **options))
         self.pull = f"{API}#{opened.number}"
 
     async def comment(self, text):
@@ -168,6 +168,16 @@ async def test_commit_that_the_person_pushes_meanwhile_stays_below_the_repair_on
         assert await desk.run(f"echo new > b.txt; {persons_push}") == ["pull-request"]
         assert lab.stage.world.store.commits[desk.head.parent].message.strip() == "Mine"
         assert {"b.txt", "c.txt", "next.txt"} <= lab.git.git.files(desk.issue.at.repo, desk.head.sha).keys()
+
+
+async def test_branch_of_an_earlier_repair_is_not_in_the_way_of_one_below_its_name(tmp_path):
+    async with open_desk(tmp_path) as desk:
+        for head in ("docs", "docs/intro"):
+            await desk.open_pull({"a.txt": "two\n"}, head=head)
+            await desk.comment("/ecos repair add b.txt")
+            assert await desk.run("echo new > b.txt") == ["pull-request"]
+            await desk.do(acts.DeleteBranch(USER, API, desk.issue.at.number))
+            desk.machine.lab.git.write_branches(desk.issue.at.repo)
 
 
 async def test_runner_that_might_rename_the_pull_request_does_not_get_it(tmp_path):

@@ -9,7 +9,7 @@ import base64
 import itertools
 import re
 from collections.abc import Callable, Iterable
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
@@ -209,6 +209,10 @@ class BareClone:
     ) -> dict[str, str]:
         await self._create_if_missing(git)
         self._remove_stale_locks("*.lock", "refs/remotes/**/*.lock", "refs/tags/**/*.lock")
+        for folder in (folder for name in branch_patterns for folder in PurePosixPath(name).parents):
+            # A deleted branch `docs` would be in the way of `docs/intro`, whose pattern does not prune it.
+            if (self.path / ORIGIN_REF_PREFIX / folder).is_file():
+                await self._bind_to_clone(git)("update-ref", "-d", f"{ORIGIN_REF_PREFIX}{folder}")
         refspecs = (f"+refs/heads/{name}:{ORIGIN_REF_PREFIX}{name}" for name in branch_patterns)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         try:
@@ -323,9 +327,12 @@ class BareClone:
             "push", "--dry-run", "--", remote.clone_url, no_refs
         )
 
-    async def push(self, git: Git, record: WorkspaceRecord, commit: str) -> None:
-        """Push ``commit``, which must descend from ``record.pushed``, to the work's branch. Raises PushRejected."""
-        ref = f"refs/heads/{record.joint_branch or record.branch}"
+    async def push(self, git: Git, record: WorkspaceRecord, commit: str, branch: str = "") -> None:
+        """Push ``commit``, which must descend from ``record.pushed``. Raises PushRejected.
+
+        ``branch`` is by default the one that ``record`` names.
+        """
+        ref = f"refs/heads/{branch or record.joint_branch or record.branch}"
         # This forces nothing, since the commit descends from the expected tip. It refuses more than a plain push,
         # which would restore a branch that a person has just deleted or set back.
         lease_option = f"--force-with-lease={ref}:{record.pushed}"

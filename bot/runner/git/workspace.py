@@ -19,6 +19,7 @@ from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import (
+    build_branch_name,
     check_not_rejected,
     choose_branch,
     find_base_branch,
@@ -307,6 +308,8 @@ class Workspace:
         """Choose the workspace's branch, set ``base``, and return the branch together with the fetched refs."""
         if self._joint_branch:
             return self._record.branch, await self._refresh_from_github()
+        if self.is_persons_pull:  # People use a name again, and in ways that git cannot keep side by side.
+            return build_branch_name(self.ref.number, ""), await self._refresh_from_github()
         if self._is_repair:
             return self.branch, await self._refresh_from_github()
         remote = self._record.remote
@@ -687,7 +690,7 @@ class Workspace:
             if digest_exact_diff(diff) != self._rules.approved_workflows:
                 raise WorkflowsUnapproved(self._describe_push_by_hand(guarded, commit), diff, guarded)
         try:
-            await self._clone.push(git, record, commit)
+            await self._clone.push(git, record, commit, self.branch)
         except PushRejected as rejection:
             if needs_workflow_right(guarded) and lacks_workflow_right(rejection):
                 advice = self._describe_push_by_hand(guarded, commit)

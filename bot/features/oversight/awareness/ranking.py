@@ -21,6 +21,7 @@ from bot.features.oversight.awareness.signal import (
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
@@ -269,6 +270,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         if signal.rule is AwarenessRuleId.QUESTION:
             values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
             values["needs_no_change"] = bool(question and question.unchanged_in)
+            values["is_at_pull"] = is_persons_pull(signal.item, audience.state)
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
         unnamed_count = signal.figures[0] - MAX_NAMED_ITEMS if len(evidence) >= MAX_NAMED_ITEMS else 0

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import HOUR, Permission, Relation
+from bot.basics.vocabulary import HOUR, Permission, PinKind, Relation
 from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.features.agents.claims.holds.answers import track_answers
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
@@ -14,6 +14,7 @@ from bot.features.agents.repairs.remarks import RemarksSubmitted, SentRemark, de
 from bot.features.agents.repairs.tracking import track_repairs
 from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled, decide_merge_test
+from bot.features.agents.runs.service.jobs.pins import _find_due_pins
 from bot.features.pulls.merging.repair_advice import may_offer_repair
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
@@ -21,10 +22,13 @@ from bot.record.policy import Agent
 from bot.record.snapshots import Branches, CommentSnapshot, ReviewStance, Source
 from bot.record.text import Span
 from bot.state.feature_tables.approvals import BOT_EDITS, DESCRIPTION_PLACEHOLDER_TIME, BotEdit
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome
+from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, MergeRequest, PinnedPull
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import (
     REPAIRS,
     RepairState,
@@ -45,6 +49,7 @@ from tests.state.harness import (
     ISSUE,
     NOW,
     PULL,
+    WEB,
     add_link,
     apply_facts,
     build_situation,
@@ -148,3 +153,13 @@ def test_question_ends_only_with_the_answer_of_somebody_with_write_rights(right,
 def test_views_offer_no_repair_of_a_fork_or_a_bot(head, author, is_offered):
     state = change_item(build_pull_state((BRANCHES, PULL, Branches("", head))), PULL, author=author)
     assert may_offer_repair(PULL, state) is is_offered
+
+
+@pytest.mark.parametrize(("is_merging", "is_due"), [(False, False), (True, True)])
+def test_pin_that_a_repair_has_left_moves_only_for_a_request_to_merge(is_merging, is_due):
+    stand_in = UsedStandIn(LibraryPin(WEB, "npm", "web", PinKind.RELEASE), ())
+    tests = PullTests((CommitResult("head", "base", "coder", stand_ins=(stand_in,)),))
+    merge = (MERGE_REQUESTS, PULL, MergeRequest(ANNA, NOW, (PinnedPull(PULL, "head", "main"),)))
+    state = build_pull_state((AGENT_RUNS, PULL, Run(NOW)), (PULL_TESTS, PULL, tests), *[merge] * is_merging)
+    state.head_commits = state.head_commits.set(PULL, "head")
+    assert bool(_find_due_pins(PULL, state)) is is_due

@@ -8,7 +8,6 @@ from bot.basics.vocabulary import Permission
 from bot.features.agents.repairs.persons_pulls import PushObstacle, fetch_push_obstacle
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.turn import TurnCause
-from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
@@ -17,37 +16,11 @@ from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, NamedFailures
-from bot.work.status import build_work_for_readers
-from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
+from tests.dashboard.visitor import Visitor
+from tests.features.agents.repairs.persons_harness import PULL, Desk
+from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA
 
 pytestmark = pytest.mark.slow
-
-PULL = f"WAZAA#{NUMBER}"
-OPENING = acts.OpenPull("tom", WAZAA, "Mine", "", NUMBER, {"a.py": "1"}, head="tom/totals")
-
-
-class Desk(RunHarness):
-    """Tom, who may write, has opened ``PULL``. No issue has the label for agents."""
-
-    def __init__(self, **opening):
-        super().__init__(needs_label=True)
-        self.set_role(Permission.WRITE)
-        self.act(replace(OPENING, **opening))
-        self.settle()
-        self.pull = self.get_item_id(PULL)
-
-    def set_role(self, role):
-        self.act(acts.SetRole("anna", WAZAA, "tom", role))
-
-    def build_next_request(self, slot=1, **more):
-        return super().build_next_request(slot, **{"plan": None, "can_repair_persons_pulls": True} | more)
-
-    def request_repair(self, words=""):
-        self.comment_and_settle("anna", PULL, f"/ecos repair {words}")
-
-    def find_turn_cause(self):
-        finder = TurnFinder(build_work_for_readers(self.state, None), self.collect_live_facts())
-        return finder.find_turn(self.pull).cause if self.pull in finder.asked_work else None
 
 
 @pytest.mark.guard
@@ -157,6 +130,7 @@ def test_plain_comment_answers_no_question_and_stop_calls_the_repair_off():
     desk.settle()
     desk.comment_and_settle("anna", PULL, "I will do it myself.")
     assert desk.next().job is None
+    assert "/ecos repair WORDS" in Visitor(desk, "anna").html(f"/issues/gerivdb/WAZAA/{NUMBER}")
     desk.comment_and_settle("anna", PULL, "/ecos stop")
     assert find_open_question(desk.pull, desk.state) is None
     assert desk.next().job is None

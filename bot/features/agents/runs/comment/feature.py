@@ -7,7 +7,7 @@ name or a cost.
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.basics.vocabulary import Instant, IssueId, ItemState
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
 from bot.github.limits import MINUTE
 from bot.github.writes.maintained_comment import settle_maintained_comment, update_maintained_comment
 from bot.github.writes.marker import hash_text
@@ -74,6 +74,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
             is_script=run.is_scripted,
+            is_pull=audience.state.items[item].kind is ItemKind.PULL_REQUEST,
             waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
         )
     )

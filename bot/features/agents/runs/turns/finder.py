@@ -281,8 +281,8 @@ class TurnFinder:
 
     def _find_turn_at_pull(self, item: IssueId, pull: IssueId) -> Turn:
         """Return the turn at ``item``, which is the open ``pull`` or one of its issues that needs no agent."""
-        if find_pull_to_repair(pull, self._state) and not is_awaiting_merge(pull, self._state):
-            return self._starts.find_turn(pull, pull) if item == pull else Turn(item, TurnCause.BLOCKED, pull)
+        if find_pull_to_repair(item, self._state) == item and not is_awaiting_merge(pull, self._state):
+            return self._starts.find_turn(pull, pull)
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:
             return find_drop_turn(item, pull, self.work)

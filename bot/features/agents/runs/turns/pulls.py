@@ -19,6 +19,7 @@ from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     get_repair_state,
     is_agent_pull,
+    is_push_allowed,
     is_repair_given_up,
     list_open_repair_requests,
     list_repair_causes,
@@ -32,7 +33,7 @@ MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
 
 
 def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
-    """Return the cause of the turn at the open ``pull``. It is ``BLOCKED`` if the turn is at its issue, for a repair.
+    """Return the cause of the turn at the open ``pull``. It is ``BLOCKED`` while it waits for an agent's repair.
 
     A draft waits for a review if an agent or a bot made it, since agents hand in their work as drafts.
     """
@@ -50,6 +51,8 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
             return TurnCause.MERGE_STOPPED
     if is_repair_given_up(pull, state):
         return TurnCause.UNREPAIRED
+    if is_push_allowed(pull, state):
+        return TurnCause.BLOCKED
     if is_agent_pull(pull, state):
         if list_repair_causes(pull, state):
             has_issue = find_issue_for_repair(pull, state) is not None

@@ -10,6 +10,7 @@ from bot.features.pulls.merging.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.pull_tests import is_run_with_token
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
@@ -46,7 +47,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         profile=turn.profile,
         has_token=is_run_with_token(turn.profile, audience.state),
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
-        is_at_pull=turn.item == turn.pull,
+        is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,

@@ -15,6 +15,7 @@ from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
@@ -122,11 +123,17 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
     keys = frozenset(
         f"review:{pull.repo}#{pull.number}:{_find_delivered_commit(pull, state)}"
         for pull in entry.pulls or (entry.item,)
-        if is_agent_pull(pull, state) and not _was_reviewed(pull, state)
+        if _has_new_work_of_agent(pull, state) and not _was_reviewed(pull, state)
     )
     if entry.pulls:
         return Event(PLAN_FINISHED, keys | {entry.key}, entry.item, entry.since)
     return Event(entry.rule.value, keys, entry.item, entry.since) if keys else None
+
+
+def _has_new_work_of_agent(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is an agent's, or is a person's and ends with a repair."""
+    commits = (delivery.commit for _, delivery in list_pull_deliveries(pull, state))
+    return is_agent_pull(pull, state) or state.head_commits.get(pull) in commits
 
 
 def _was_reviewed(pull: IssueId, state: State) -> bool:

@@ -18,6 +18,7 @@ from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.record.proof import clean_record
 from bot.runner_api import pins as types
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
@@ -110,6 +111,8 @@ def _find_due_pins(pull: IssueId, state: State) -> tuple[str, PinStage, CommitRe
     result = find_result_with_stand_ins(pull, head, state)
     if result is None or pull not in state.head_commits or is_held_by_library_branch(pull, state):
         return None
+    if pull in AGENT_RUNS.of(state) and not is_awaiting_merge(pull, state):
+        return None  # It is a person's. Its repair is over, and only a request to merge allows another push.
     stage = find_pin_stage(pull, head, state)
     if stage is None or stage not in _STAGES_WITH_JOB or _is_under_repair(pull, state):
         return None
